@@ -1,8 +1,10 @@
 /**
  * AddressRace connects to a host that has several addresses (RFC 8305, "Happy Eyeballs"). It tries
- * the addresses one after another with a short delay, keeps earlier attempts running, and uses the
- * first socket that connects. Node's `autoSelectFamily` is not used because it gives every address
- * except the last only 250 ms, which is too short on slow networks.
+ * the addresses one after another, with a short delay. Earlier attempts keep running, and the first
+ * socket that connects is used.
+ *
+ * This class does not use Node's `autoSelectFamily`. That option limits each attempt except the
+ * last to 250 ms, which is too short on slow networks.
  */
 
 import type { LookupAddress } from 'node:dns';

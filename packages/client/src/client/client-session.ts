@@ -1,8 +1,8 @@
 /**
- * ClientSession gives the session state machine an interface of promises and streams. It resolves
- * or rejects calls, delivers watch events and reports state changes. When the session ends,
- * ClientSession ends all watch streams and settles all pending promises. It contains no code for
- * specific operations.
+ * ClientSession wraps the session state machine in an API that uses promises and streams. It
+ * resolves or rejects calls, delivers watch events and reports state changes. When the session
+ * ends, ClientSession ends all watch streams and settles all pending promises. It contains no code
+ * for specific operations.
  */
 
 import { type Acl, ErrorCode, formatHostPort } from '@zabra/protocol';

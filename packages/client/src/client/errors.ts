@@ -2,9 +2,11 @@
  * Defines the client's errors, whose messages state the operation, the path and the cause.
  *
  * - `code` is the name of a ZooKeeper error code.
- * - `outcome` states whether the operation may have been applied, and so whether a retry is safe.
+ * - `outcome` states whether the operation may have been applied. The caller can use this field to
+ *   decide whether a retry is safe.
  * - A lost connection and an expired session each have their own subclass.
- * - A global symbol marks each error, so that other installed copies of this package recognize it.
+ * - A global symbol marks each error. If this package is installed more than once, each copy
+ *   therefore recognizes the errors of the other copies.
  */
 
 import {

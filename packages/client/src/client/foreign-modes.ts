@@ -1,8 +1,9 @@
 /**
  * Rejects create options that were written for other client libraries, such as `mode: 'EPHEMERAL'`
- * or `flags: 1`. Ignoring such a field would silently create a persistent znode. Such a field is
- * allowed in two cases: the call also sets this client's equivalent option, such as `ephemeral:
- * true`, or the field's value is not a create mode.
+ * or `flags: 1`. If the client ignored such a field, it would silently create a persistent znode.
+ * However, the field is allowed in two cases:
+ * - The call also sets this client's equivalent option, such as `ephemeral: true`.
+ * - The field's value is not a create mode.
  */
 
 import { convert, converting, isObject, type Rule } from '../session/value-rules.ts';

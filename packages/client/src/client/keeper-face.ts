@@ -1,9 +1,9 @@
 /**
  * KeeperFace implements `client.keeper`, the operations that ClickHouse Keeper adds to the
- * ZooKeeper protocol. They work only with Keeper and with Zabra servers that set
- * `zabra.keeperExtensions`. Other servers reply with UNIMPLEMENTED and close the connection, so a
- * program should call `features()` first. `multi.ts` and `multi-read.ts` handle these operations
- * inside a multi or a multiRead.
+ * ZooKeeper protocol. These operations work with Keeper, and with Zabra servers that set
+ * `zabra.keeperExtensions`. Other servers reply with UNIMPLEMENTED and close the connection. A
+ * program should therefore call `features()` first, to check what the server supports. `multi.ts`
+ * and `multi-read.ts` handle these operations inside a multi or a multiRead.
  */
 
 import {

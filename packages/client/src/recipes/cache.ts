@@ -1,8 +1,9 @@
 /**
  * ZnodeCache keeps an up-to-date copy of a znode and, optionally, of its children or all its
- * descendants. A watch event never changes the copy directly; it only causes the znode to be read
- * again. Events and replies therefore cannot be applied in the wrong order. Recipes such as
- * `watchTree`, `watchValue` and `members` are built on this cache (ADR 37).
+ * descendants. A watch event never changes the copy directly. The event only makes the cache read
+ * the znode again. Because only read replies change the copy, events and replies cannot be applied
+ * in the wrong order. Recipes such as `watchTree`, `watchValue` and `members` are built on this
+ * cache (ADR 37).
  */
 
 import type { DataResult, ZooKeeperClient } from '../client/client.ts';

@@ -1,7 +1,10 @@
 /**
- * Contention pauses for a random time after a write fails because another client changed the znode
- * first. Without these pauses, n clients that each update the same znode would cause about n * n /
- * 2 transactions, because the server also logs failed writes.
+ * Contention adds a random pause before a client retries a conflicting update. An update conflicts
+ * if another client changed the znode first.
+ *
+ * Suppose that n clients each update the same znode. Without pauses, they would send about
+ * `n * n / 2` write requests, including retries. Each request would cost a transaction, because
+ * failed write requests also go into the server's transaction log.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

@@ -1,11 +1,11 @@
 /**
  * Implements a double barrier, which makes a group of workers start together and finish together.
- * It uses the same znodes as Curator and kazoo: one ephemeral znode per worker, and a znode `ready`
- * that exists while a round of work is running.
+ * It uses the same znodes as Curator and kazoo. Each worker has one ephemeral znode. A znode named
+ * `ready` exists while a round of work is running.
  *
- * When no workers remain, a client deletes `ready` and increments the version of the barrier's
- * znode in one transaction. A slow worker can tell from the new version that its round has ended,
- * and therefore cannot end the next round by mistake.
+ * When no workers remain, a client ends the round by deleting `ready`. The same transaction
+ * increments the version of the barrier's znode. A slow worker sees from the new version that its
+ * own round has already ended. That worker therefore does not end the next round by mistake.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

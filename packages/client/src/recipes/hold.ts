@@ -1,8 +1,8 @@
 /**
- * A Hold represents the ownership of a lock, a semaphore lease or a claimed queue item. Its
- * AbortSignal fires as soon as another client may have become the owner. This happens when the
- * owner's ephemeral znode is deleted, or when no server has answered for so long that the session
- * may have expired.
+ * A Hold represents the ownership of a lock, a semaphore lease or a claimed queue item. The Hold's
+ * AbortSignal fires as soon as another client may have become the owner. This happens in two cases:
+ * - The owner's ephemeral znode is deleted.
+ * - No server has answered for so long that the session may have expired.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

@@ -1,7 +1,8 @@
 /**
  * OwnedZnode manages an ephemeral znode for a recipe. It creates the znode exactly once, even if a
- * reply is lost, and notifies the recipe if the znode disappears. On release it retries the delete
- * until the znode is gone, and avoids deleting another client's znode at the same path. See ADR 37.
+ * reply is lost. It notifies the recipe if the znode disappears. When the recipe releases the
+ * znode, OwnedZnode retries the delete until the znode is gone. It avoids deleting another client's
+ * znode at the same path. See ADR 37.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

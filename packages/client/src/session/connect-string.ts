@@ -1,7 +1,8 @@
 /**
- * Parses the connect string, `host:port,host:port/chroot`. The port defaults to 2181, an IPv6
- * address with a port is enclosed in brackets, and a chroot of `/` means none. Names are resolved
- * not here but on each connection attempt. See client-protocol.md 18.
+ * Parses the connect string, `host:port,host:port/chroot`. The port defaults to 2181. An IPv6
+ * address with a port is enclosed in brackets. A chroot of `/` means no chroot. The parser does not
+ * resolve host names; the client resolves them on each connection attempt. See
+ * client-protocol.md 18.
  */
 
 import { type HostPort, validatePath } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
  * MultiRequest runs several writes as one transaction, and MultiReadRequest runs several reads in
- * one round trip. For both requests, the reply header says OK regardless of the results. A failed
- * transaction takes its error code from the operation that failed, whereas each read has its own
- * result. See client-protocol.md 9.
+ * one round trip. For both requests, the reply header says OK regardless of the results. If a
+ * transaction fails, the request gets the error code of the operation that failed. In a multiRead,
+ * each read has its own result. See client-protocol.md 9.
  */
 
 import {

@@ -3,16 +3,15 @@
  *
  * - The list is shuffled once, and the servers are then tried in turn without a pause.
  * - If all servers fail, the client pauses. The maximum pause doubles each time, up to one second.
- * - Each pause is 50% to 100% of that maximum, at random, so that clients do not reconnect
- *   together.
+ * - Each pause is a random 50% to 100% of that maximum, so clients reconnect at different times.
  * - After an established connection is lost, the client waits at most 20 ms.
  *
- * The Java client waits up to a second before every attempt (client-protocol.md 18), which is
- * longer than an election takes in Zabra.
+ * For comparison, the Java client waits up to a second before every attempt
+ * (client-protocol.md 18). A leader election in Zabra takes less time than that.
  *
- * When the list is replaced, only as many clients change servers as are needed to balance the load
- * (Shraer et al., "Dynamic Reconfiguration of Primary/Backup Clusters", section 4; ZooKeeper's
- * `StaticHostProvider`).
+ * When the list is replaced, some clients move to another server to balance the load. No more
+ * clients move than necessary (Shraer et al., "Dynamic Reconfiguration of Primary/Backup Clusters",
+ * section 4; ZooKeeper's `StaticHostProvider`).
  */
 
 import { assert, isSamePlace, type Prng } from '@zabra/protocol';

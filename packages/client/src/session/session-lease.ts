@@ -1,7 +1,8 @@
 /**
  * SessionLease computes the earliest time, on the client's clock, at which the session can expire.
- * A server restarts the session timeout whenever it receives a request. A reply therefore proves
- * that the session will last until at least one timeout after the client sent the request.
+ * A server restarts the session timeout whenever it receives a request. A reply proves that the
+ * server received the request. So if an answered request was sent at time t, the session lasts at
+ * least until t plus the timeout.
  */
 
 export class SessionLease {

@@ -4,8 +4,8 @@
  * restores authentication and watches. It uses no sockets, timers or promises, so the real client
  * and the simulator can run the same code.
  *
- * The code that drives the machine repeats these steps, and must start the next round no later than
- * `deadlineMs`:
+ * The code that drives the machine repeats the following steps. It must start the next repetition
+ * no later than the time in the machine's `deadlineMs` property.
  * 1. Pass the current time to `onClock`.
  * 2. Report network events, such as `onBytes`, and submit requests.
  * 3. Process the outputs that the machine has collected in `ready`.

@@ -1,7 +1,7 @@
 /**
- * SessionOutput encodes the session's outgoing frames into one buffer, which the driver of the
- * state machine empties once per turn of the event loop. It also records when the last frame was
- * written. The session state machine decides what to send and when.
+ * SessionOutput encodes the session's outgoing frames into one buffer. The code that owns the
+ * socket empties this buffer once per turn of the event loop. SessionOutput also records when the
+ * last frame was written. The session state machine decides what to send and when.
  */
 
 import {

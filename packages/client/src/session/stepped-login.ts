@@ -1,11 +1,15 @@
 /**
- * SteppedLogin tracks a SASL login that uses a mechanism supplied by the application. After each
- * result from the mechanism and each reply from the server, it decides whether the login continues,
- * has succeeded or has failed. It does not interpret tokens.
+ * SteppedLogin tracks a SASL login that uses a mechanism supplied by the application. It receives
+ * each result from the mechanism and each reply from the server. It then decides whether the login
+ * continues, has succeeded or has failed. It does not interpret tokens.
  *
- * A reply of OK with a null token is ambiguous (client-protocol.md 13.6). The server may not
- * support SASL, may be tolerating a failed login, or may have accepted the last token. SteppedLogin
- * treats this reply as success only at the end of the exchange.
+ * A reply of OK with a null token is ambiguous (client-protocol.md 13.6). The reply has three
+ * possible meanings:
+ * - The server does not support SASL.
+ * - The login failed, but the server tolerates the failure.
+ * - The server accepted the last token.
+ *
+ * SteppedLogin treats this reply as success only at the end of the exchange.
  */
 
 import { ErrorCode } from '@zabra/protocol';

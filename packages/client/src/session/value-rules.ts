@@ -1,8 +1,8 @@
 /**
  * Defines rules that validate arguments at run time, because JavaScript callers can pass any value.
- * A rule is a function that takes a value and its name, and returns an error message, or "" if the
- * value is valid. Rules for lists and objects are built from other rules. A rule may have a
- * `convert` function that runs before validation, for example to turn "3" into 3.
+ * A rule is a function that takes a value and the value's name. The rule returns "" if the value is
+ * valid, and an error message otherwise. Rules for lists and objects are built from other rules. A
+ * rule may have a `convert` function that runs before validation, for example to turn "3" into 3.
  */
 
 import { toArray, toBytes, toFlag, toInt, toLimit, toNumber, toText } from './conversions.ts';

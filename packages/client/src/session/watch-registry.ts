@@ -1,8 +1,8 @@
 /**
  * WatchRegistry records the client's watches, with one table for each kind: data, exists, child,
  * persistent and recursive. Several watchers in the client can share one watch on the server. The
- * registry finds the watchers to notify of an event, and lists all watches so that they can be
- * restored after a reconnection. See client-protocol.md 18 (ZooKeeper's `ZKWatchManager`).
+ * registry finds the watchers that an event affects. It also lists all watches, so that the client
+ * can restore them after a reconnection. See client-protocol.md 18 (ZooKeeper's `ZKWatchManager`).
  */
 
 import { EventType, ROOT_PATH, SET_WATCHES_CHARACTERS_MAX, WatcherType } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * Loads a WebAssembly implementation of Adler-32 (`adler32.wat`), if the runtime supports SIMD. It
- * is three times as fast as plain JavaScript for a one-kilobyte transaction. The file declares its
- * own WebAssembly types, because this package is compiled without the type definitions of Node or
- * browsers.
+ * Loads a WebAssembly implementation of Adler-32 (`adler32.wat`), if the runtime supports SIMD. For
+ * a one-kilobyte transaction, that implementation is three times as fast as plain JavaScript. This
+ * file declares its own WebAssembly types, because this package is compiled without the type
+ * definitions of Node or browsers.
  */
 
 const MODULE_BASE64 =

@@ -1,6 +1,6 @@
 /**
  * Computes Adler-32 (RFC 1950), the checksum of transaction logs and snapshots. The input is
- * processed in blocks of `BLOCK_BYTES`, the largest size for which the algorithm's two sums cannot
+ * processed in blocks of `BLOCK_BYTES`. With larger blocks, the algorithm's two running sums could
  * overflow an int32.
  */
 

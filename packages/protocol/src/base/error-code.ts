@@ -1,8 +1,8 @@
 /**
- * Lists ZooKeeper's error codes. Each entry has a number, a name, a message, and an outcome that
- * states whether the operation may have been applied. The server represents a failed request by one
- * of these numbers, never by an exception. Zabra adds no codes, because Java clients fail on
- * unknown numbers. See client-protocol.md 5.
+ * Lists ZooKeeper's error codes. Each entry has a number, a name, a message and an outcome. The
+ * outcome states whether the operation may have been applied. The server represents a failed
+ * request by one of these numbers, never by an exception. Zabra adds no codes, because Java clients
+ * fail on unknown numbers. See client-protocol.md 5.
  */
 
 export const ErrorCode = {

@@ -1,7 +1,12 @@
 /**
- * Makes text from clients safe for reports, audit lines and terminals. It limits the length, and
- * escapes characters that end a line or a field, control a terminal, or reorder the displayed text.
- * All other characters, including backslashes, are unchanged, so the escaping is not reversible.
+ * Makes text from clients safe for reports, audit lines and terminals. It limits the length of the
+ * text, and escapes these characters:
+ * - characters that end a line or a field;
+ * - characters that control a terminal;
+ * - characters that reorder the displayed text.
+ *
+ * All other characters are unchanged. Because backslashes are not escaped, the escaping is not
+ * reversible.
  */
 
 /** Controls (C0, DEL, C1), line and paragraph separators, and the controls of text direction. */

@@ -1,8 +1,9 @@
 /**
- * Generates seeded pseudo-random numbers with int32 arithmetic, so that a seed gives the same
- * sequence on every machine and every engine. The generator is sfc32 (Doty-Humphrey's small fast
- * counting generator, with 128 bits of state), and a splitmix step expands the seed. Probabilities
- * are ratios of integers, never floats. Do not use this generator for secrets.
+ * Generates seeded pseudo-random numbers with int32 arithmetic. A given seed produces the same
+ * sequence on every machine and every JavaScript engine. The generator is sfc32 (Doty-Humphrey's
+ * small fast counting generator, with 128 bits of state). A splitmix step expands the seed into
+ * that state. Probabilities are ratios of integers, never floats. Do not use this generator for
+ * secrets.
  */
 
 import { assert } from './assert.ts';

@@ -1,6 +1,6 @@
 /**
- * RingQueue is a FIFO queue in a circular array that doubles in size up to a limit. It replaces a
- * plain array where `shift` would move every element.
+ * RingQueue is a FIFO queue in a circular array that doubles in size up to a limit. It avoids the
+ * cost of `shift` on a plain array, which moves every element.
  *
  * Invariant: the items occupy `length` slots, starting at `#head` and wrapping around. The size of
  * `#slots` is a power of two. All remaining slots are empty, so that removed items can be garbage

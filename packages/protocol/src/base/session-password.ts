@@ -1,8 +1,9 @@
 /**
  * Computes a session's password from the session ID. As in ZooKeeper, the password is 16 bytes from
- * `java.util.Random`, seeded with the ID (client-protocol.md 2.2). Every server, including
- * Apache's, computes the same password, so it is never stored. The computation uses no secret and
- * only 48 bits of the ID, so the password guards against mistakes but not against attacks.
+ * `java.util.Random`, seeded with the ID (client-protocol.md 2.2). Every Zabra or Apache server
+ * computes the same password, so the password is never stored. The computation involves no secret,
+ * and uses only 48 bits of the ID. The password therefore guards against mistakes but not against
+ * attacks.
  */
 
 import { PASSWORD_BYTES } from './limits.ts';

@@ -1,12 +1,15 @@
 /**
- * Represents a zxid as one JavaScript number, `epoch * 2^32 + counter`, so that zxids can be
+ * Represents a zxid as one JavaScript number, `epoch * 2^32 + counter`. Zxids can therefore be
  * compared with `<` and incremented with `+ 1`. The representation is exact while the epoch is
  * below 2^21.
  *
- * Two negative values of the protocol have constants. `ZXID_NONE` is -1 and means "no zxid".
- * `ZXID_MIN` represents the smallest signed long, which a server sends in an election when it has
- * no vote. Any other value outside 0..2^53-1 is clamped, so a caller that must reject such values
- * has to check the two 32-bit halves first. See quorum-protocol.md 1.2 and ZooKeeper's `ZxidUtils`.
+ * The protocol also uses two negative zxids:
+ * - `ZXID_NONE` is -1 and means "no zxid".
+ * - `ZXID_MIN` represents the smallest signed long. A server sends this value in an election when
+ *   it has no vote.
+ *
+ * Any other value outside 0..2^53-1 is clamped. To reject such a value instead, check its two
+ * 32-bit halves before you convert it. See quorum-protocol.md 1.2 and ZooKeeper's `ZxidUtils`.
  */
 
 /** Largest epoch that a zxid can carry exactly. */

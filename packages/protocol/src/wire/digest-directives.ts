@@ -4,8 +4,10 @@
  *   directives = [ directive ] *( "," [ directive ] )
  *   directive  = LWS name LWS "=" LWS ( token | '"' *( character | "\" character ) '"' ) LWS
  *
- * Names are case-insensitive. The whole list is invalid if a name occurs twice, or if a quoted
- * value is unterminated or is followed by anything other than a comma.
+ * Names are case-insensitive. The whole list is invalid in each of these cases:
+ * - A name occurs twice.
+ * - A quoted value has no closing quote.
+ * - A quoted value is followed by something other than a comma.
  */
 
 import { utf8Decode } from '../base/text.ts';

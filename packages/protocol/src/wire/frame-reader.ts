@@ -1,13 +1,14 @@
 /**
- * FrameReader splits the bytes from a connection into frames (an int32 length, then the payload),
- * and passes each frame to a callback object, the sink.
+ * FrameReader splits the bytes from a connection into frames. A frame consists of an int32 length
+ * and the payload. The reader passes each frame to a callback object, called the sink.
  *
  * - A frame that arrives in one chunk is not copied. A split frame is collected in a buffer.
  * - The reader never overwrites a buffer that it has passed to the sink.
  * - A paused reader buffers all input, so the caller should pause the socket too.
- * - An invalid length is reported to the sink, because it may be a four-letter word such as `ruok`.
+ * - An invalid length is reported to the sink, because those four bytes may be a four-letter word
+ *   such as `ruok`.
  *
- * No four-letter word is a valid length (client-protocol.md 1).
+ * The bytes of a four-letter word never form a valid length (client-protocol.md 1).
  *
  * Invariant: between calls, the buffered bytes start at a frame's length field. Unless the reader
  * is paused, the buffer holds less than one complete frame.

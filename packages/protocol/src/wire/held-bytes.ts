@@ -1,9 +1,9 @@
 /**
  * HeldBytes buffers network input that cannot be processed yet, because a message is incomplete or
  * the consumer has paused. Buffered bytes are never overwritten, so a consumer may keep a reference
- * to a message. The buffer grows only as bytes arrive, so a peer cannot force a large allocation by
- * declaring a large length. The buffer never grows beyond the length of the message, if that length
- * is known.
+ * to a message. The buffer grows only as bytes arrive. A peer therefore cannot force a large
+ * allocation by declaring a large length. If the length of the message is known, the buffer never
+ * grows beyond that length.
  *
  * Invariant: the buffered bytes are buffer[start, end). When start == end, `buffer` is a shared
  * empty array.

@@ -1,7 +1,8 @@
 /**
- * Defines the records that ClickHouse Keeper added to the client protocol, and the bits by which a
- * server advertises its extensions (ClickHouse's `ZooKeeperCommon` and `KeeperFeatureFlags`).
- * checkNotExists uses the same records as check, and createIfNotExists the same records as create.
+ * Defines the records that ClickHouse Keeper added to the client protocol. Also defines the feature
+ * bits with which a server advertises its extensions (ClickHouse's `ZooKeeperCommon` and
+ * `KeeperFeatureFlags`). checkNotExists uses the same records as check. createIfNotExists uses the
+ * same records as create.
  *
  *   filteredList                  request  path, watch, byte list type
  *                                 reply    names, Stat
@@ -9,7 +10,8 @@
  *   filteredListWithStatsAndData  request  path, watch, byte list type, with stat, with data
  *                                 reply    names, Stat, vector of Stat, vector of data
  *
- * The two vectors are in the same order as the names, or empty if they were not requested.
+ * The vectors of Stat and of data are in the same order as the names. A vector is empty if the
+ * client did not request it.
  */
 
 import { stat } from './fields.ts';

@@ -1,9 +1,12 @@
 /**
  * Encodes and decodes multi (14) and multiRead (22), including the operations that ClickHouse
  * Keeper added. Each operation follows a MultiHeader, and a header with `done` set ends the list.
- * Like Apache ZooKeeper, the reader rejects the whole request if it has an unsupported operation,
- * mixes reads with writes, or lacks the final header. Flags and ACLs are validated later, when each
- * operation runs. See client-protocol.md 9.
+ * Like Apache ZooKeeper, the reader rejects the whole request in each of these cases:
+ * - The request has an unsupported operation.
+ * - The request mixes reads with writes.
+ * - The final header is missing.
+ *
+ * Flags and ACLs are validated later, when each operation runs. See client-protocol.md 9.
  */
 
 import type { JuteReader } from './jute-reader.ts';

@@ -8,7 +8,7 @@
  *
  * The reader also accepts three older forms:
  * - A message of 28 bytes ends after electionEpoch.
- * - A message of 40 bytes ends after version, and that field is ignored.
+ * - A message of 40 bytes ends after version. The reader ignores the version of such a message.
  * - A message with a version below 2 has no config.
  */
 

@@ -1,8 +1,8 @@
 /**
- * Lists, for each `OpCode`, the request record, the reply record, and the Apache ZooKeeper release
- * that introduced the operation (client-protocol.md 4, upstream `ZooDefs.OpCode`). The server
- * defines each operation's required permissions and errors. docs/protocol.md combines this table
- * with the server's definitions.
+ * Lists the request record and the reply record of each `OpCode`. The table also names the Apache
+ * ZooKeeper release that introduced each operation (client-protocol.md 4, upstream
+ * `ZooDefs.OpCode`). The required permissions and the errors of each operation are defined in the
+ * server instead. docs/protocol.md combines this table with the server's definitions.
  */
 
 import { OpCode, type OpName } from './opcode.ts';

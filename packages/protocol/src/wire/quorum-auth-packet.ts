@@ -1,9 +1,11 @@
 /**
- * QuorumAuthPacket carries one step of the SASL exchange between two servers. It has no frame, and
- * consists of `long magic, int status, buffer token`. It is the first message on the quorum port,
- * and follows the initial message (INIT) on the election port. Its first byte distinguishes it from
- * other messages: INIT begins with ff, and quorum packets and election frames begin with 00. See
- * quorum-protocol.md 16 (ZooKeeper's `QuorumAuth`).
+ * QuorumAuthPacket carries one step of the SASL exchange between two servers. The packet has no
+ * length prefix, and consists of `long magic, int status, buffer token`. On the quorum port, the
+ * packet is the first message. On the election port, it follows the initial message (INIT).
+ *
+ * A receiver can recognize the packet by its first byte, which is neither 0xff nor 0x00. INIT
+ * begins with 0xff. Quorum packets and election frames begin with 0x00. See quorum-protocol.md 16
+ * (ZooKeeper's `QuorumAuth`).
  */
 
 import { EMPTY_BYTES } from '../base/bytes.ts';

@@ -1,6 +1,6 @@
 /**
- * QuorumPacketReader splits the bytes between a leader and a learner into quorum packets, and
- * passes each packet to a callback object, the sink. See quorum-protocol.md 5.
+ * QuorumPacketReader splits the byte stream between a leader and a learner into quorum packets. It
+ * passes each packet to a callback object, called the sink. See quorum-protocol.md 5.
  *
  * - Any error stops the reader, because the stream has no markers at which parsing could resume.
  * - A packet that arrives in one chunk is not copied. A split packet is collected in a buffer.
@@ -8,10 +8,10 @@
  * - No byte is scanned twice, even if a packet arrives in many chunks.
  *
  * A SNAP packet is followed by snapshot data of unknown length. The sink calls `enterRaw` to
- * receive these bytes unparsed, and determines where they end.
+ * receive these bytes unparsed. The sink itself determines where the snapshot ends.
  *
- * Invariant: between calls, unless the reader is paused, fewer than `#bytesNeeded` bytes are
- * buffered. `#bytesNeeded` never exceeds the length of the current packet.
+ * Invariant: between calls, a reader that is not paused holds fewer than `#bytesNeeded` bytes.
+ * `#bytesNeeded` never exceeds the length of the current packet.
  */
 
 import { assert } from '../base/assert.ts';

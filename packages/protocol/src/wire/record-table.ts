@@ -1,9 +1,9 @@
 /**
- * Lists the records of the client protocol and their fields in wire order, with ZooKeeper's names
- * and jute's types (client-protocol.md 1 and 3, upstream `zookeeper.jute`). The readers and writers
- * in this module use their own field names. A unit test checks the readers and writers against this
- * table, the interop tests check the table against Apache's classes, and docs/protocol.md is
- * generated from the table.
+ * Lists the records of the client protocol and their fields in wire order. The table uses
+ * ZooKeeper's names and jute's types (client-protocol.md 1 and 3, upstream `zookeeper.jute`). The
+ * readers and writers in this module use their own field names. A unit test checks the readers and
+ * writers against this table. The interop tests check the table against Apache's classes.
+ * docs/protocol.md is generated from the table.
  *
  *   boolean   1 byte             buffer, ustring   int length, bytes; length -1 is null
  *   byte      1 byte             vector<T>         int count, elements; count -1 is null

@@ -1,7 +1,7 @@
 /**
  * Defines the bodies of client requests, which follow a RequestHeader. Requests that have the same
  * fields share one definition, which is exported under the name of each request. A null path,
- * buffer or ACL list is decoded as null, and the code of each operation decides whether that is an
+ * buffer or ACL list is decoded as null. The code of each operation decides whether null is an
  * error. See client-protocol.md 3. The body of a multi is in `multi.ts`.
  */
 

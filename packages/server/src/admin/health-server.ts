@@ -1,8 +1,10 @@
 /**
  * HealthServer serves `/live`, `/started`, `/ready`, `/quorum` and `/metrics` over plain HTTP on a
- * separate port. It answers from memory, so a slow disk cannot make a probe time out, and it does
- * not log probes. `/ready` and `/quorum` depend on contact with the leader. `/live` does not,
- * because restarting this server would not bring back a lost quorum.
+ * separate port. It answers from memory, so a slow disk cannot make a probe time out. It does not
+ * log probes.
+ *
+ * `/ready` and `/quorum` depend on contact with the leader, but `/live` does not. A failed liveness
+ * probe causes a restart, and restarting this server would not restore a lost quorum.
  */
 
 import type http from 'node:http';

@@ -1,6 +1,7 @@
 /**
- * Lists the ZooKeeper configuration keys that this server validates but does not use, so that an
- * existing zoo.cfg still works. Each row of the table has these columns:
+ * Lists the ZooKeeper configuration keys that this server validates but does not use. The server
+ * accepts these keys so that an existing zoo.cfg still works. Each row of the table has these
+ * columns:
  *
  *   key | property | rule | effect and value | reason
  *
@@ -9,8 +10,9 @@
  * - `-`: there is no property.
  * - `.`: the name is only a system property, and cannot be set in zoo.cfg.
  *
- * The rule is a letter from `parse-rules.ts`. The effect applies when the key has the given value,
- * where `*` matches any value:
+ * The rule column holds the letter of a parsing rule from `parse-rules.ts`. The next column names
+ * an effect, and the value of the key that triggers the effect. `*` stands for any value. The
+ * effects are:
  * - `none`: the key is ignored silently.
  * - `warn`: the server logs a warning, because the value requests a missing feature.
  * - `refuse`: the server does not start, because ignoring the value would weaken security.

@@ -1,6 +1,6 @@
 /**
  * Reads the settings of the two HTTP ports for operators: ZooKeeper's AdminServer and the
- * Prometheus port (operations.md 2.1 and 3.1). Both ports are optional. If one is misconfigured,
+ * Prometheus port (operations.md 2.1 and 3.1). Both ports are optional. If a port is misconfigured,
  * the server logs a warning and starts without that port.
  */
 

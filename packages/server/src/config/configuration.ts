@@ -1,9 +1,9 @@
 /**
  * Reads a server's configuration from the arguments of `zabra server` and the environment, without
- * validating it. The arguments name a zoo.cfg or have the short form `port dataDir [tickTime
- * [maxClientCnxns]]`. System properties come from JVM flags, which scripts written for Apache's
- * server pass. The server, `zabra doctor`, the scripts in `bin/` and the commands for Kubernetes
- * pods all read zoo.cfg through this module.
+ * validating the values. The arguments name a zoo.cfg or have the short form
+ * `port dataDir [tickTime [maxClientCnxns]]`. System properties come from JVM flags, because
+ * scripts for Apache's server pass them in that form. The server, `zabra doctor`, the scripts in
+ * `bin/` and the commands for Kubernetes pods all read zoo.cfg through this module.
  */
 
 import path from 'node:path';

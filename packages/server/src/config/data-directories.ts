@@ -1,8 +1,8 @@
 /**
  * Checks the data directories at startup, and creates any that are missing. Startup fails with exit
- * code 3 if a directory or its files are unusable. It also fails if snapshots are in the
- * transaction log directory, or the reverse (storage-and-config.md 2). This module does not lock
- * the directories.
+ * code 3 if a directory or its files are unusable. It also fails if the transaction log directory
+ * contains snapshots, or if the snapshot directory contains logs (storage-and-config.md 2). This
+ * module does not lock the directories.
  */
 
 import fs from 'node:fs';

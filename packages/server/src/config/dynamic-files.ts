@@ -7,8 +7,9 @@
  *   zoo.cfg.dynamic.next           a proposed, uncommitted configuration, with a version line
  *   zoo.cfg.bak                    zoo.cfg before the server first changed it
  *
- * In zoo.cfg itself, the server lines are replaced by the name of the committed file. Apache's
- * server also reorders zoo.cfg and drops its comments; this server leaves the rest unchanged.
+ * The server also edits zoo.cfg: it replaces the `server.N` lines with the name of the committed
+ * configuration file. Unlike Apache's server, this server does not reorder zoo.cfg or drop
+ * comments. It leaves the rest of the file unchanged.
  */
 
 import fs from 'node:fs';

@@ -7,8 +7,8 @@
  *   flag     = "required" | "requisite" | "sufficient" | "optional", in any case
  *   name, class, value = word | '"' characters with escapes '"'
  *
- * `${name}` in a value expands to a system property. Errors give the line number but never its
- * content, which may be a password.
+ * `${name}` in a value expands to a system property. An error message gives the line number. It
+ * never quotes the line, because the line may contain a password.
  */
 
 import { ConfigError, EXIT_UNEXPECTED } from './config-error.ts';

@@ -1,8 +1,10 @@
 /**
- * Creates a directory and its missing parents, leaving the mode and group to the operating system.
- * The umask therefore applies, and a Kubernetes volume with `fsGroup` passes on its group. The
- * directories are created one at a time, because Node's recursive mkdir loops forever if mkdir
- * keeps failing with ENOENT, as it does in `/proc`.
+ * Creates a directory and its missing parents. The operating system chooses their mode and group,
+ * so the umask applies. On a Kubernetes volume with `fsGroup`, the new directories inherit the
+ * volume's group.
+ *
+ * This code creates the directories one at a time. Node's recursive mkdir is not used, because it
+ * loops forever if mkdir keeps failing with ENOENT. That happens in `/proc`, for example.
  */
 
 import fs from 'node:fs';

@@ -4,9 +4,10 @@
  *   rules = *( "DEFAULT" | "RULE:[" count ":" format "]" [ "(" regex ")" ] [ substitution ] )
  *   substitution = "s/" regex "/" replacement "/" [ "g" ]
  *
- * White space between rules is optional. DEFAULT gives the first component of a principal of the
- * default realm. A RULE applies to principals with `count` components: in `format`, `$0` is the
- * realm and `$1`, `$2` are the components; the result must match `regex` as a whole.
+ * White space between rules is optional. DEFAULT applies to principals in the default realm, and
+ * returns the principal's first component. A RULE applies to principals that have `count`
+ * components. The RULE builds a string from `format`, where `$0` is the realm, and `$1` and `$2`
+ * are the components. That whole string must match `regex`.
  */
 
 import type { NameRule } from '../ops/sasl-names.ts';

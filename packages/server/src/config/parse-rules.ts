@@ -1,8 +1,9 @@
 /**
- * Defines how configuration values are parsed, and what happens if a value is invalid. ZooKeeper
- * fails to start for some invalid keys but uses the default for most, and existing files rely on
- * both behaviours (storage-and-config.md 14). Each key therefore has one of the rules below. An
- * invalid value that does not stop the server causes a warning; an empty value usually does not.
+ * Defines how configuration values are parsed, and what happens if a value is invalid. For some
+ * keys, an invalid value stops ZooKeeper from starting. For most keys, ZooKeeper uses the default
+ * instead. Existing configuration files rely on both behaviours (storage-and-config.md 14). Each
+ * key therefore has one of the rules below. If the server starts despite an invalid value, it logs
+ * a warning. An empty value usually causes no warning.
  *
  *   rule  valid values                              if the value is invalid
  *   N     a decimal number                          startup fails

@@ -1,14 +1,15 @@
 /**
- * Parses Java properties files, the format of zoo.cfg and the dynamic files (storage-and-config.md
- * 13). The encoding is ISO-8859-1, and comments start with `#` or `!`. Key and value are separated
- * by `=`, `:` or blanks. A trailing `\` continues a line, and the last of duplicate keys wins.
+ * Parses Java properties files, the format of zoo.cfg and the dynamic files
+ * (storage-and-config.md 13). The encoding is ISO-8859-1, and comments start with `#` or `!`. Key
+ * and value are separated by `=`, `:` or blanks. A trailing `\` continues a line. If a key occurs
+ * more than once, the last value is used.
  *
  *   logical line = blanks key blanks [ '=' | ':' ] blanks value
  *   escape       = '\' ( 't' | 'n' | 'r' | 'f' | 'u' 4 hex digits | any other character, itself )
  *
- * Keys and values are trimmed, as in ZooKeeper. A malformed `\u` escape throws. A byte-order mark,
- * which Windows editors add, is skipped. Java would read it as part of the first key, and silently
- * ignore that key.
+ * Keys and values are trimmed, as in ZooKeeper. A malformed `\u` escape causes an exception. The
+ * parser skips the byte-order mark that Windows editors add. In contrast, Java reads the mark as
+ * part of the first key, so that key silently has no effect.
  */
 
 import fs from 'node:fs';

@@ -1,8 +1,8 @@
 /**
  * Measures the memory use of the server process periodically, so that the server can react before
- * memory runs out. Near the memory limit, it measures more often and runs the garbage collector. V8
- * does not know how little memory is left, and could otherwise keep unreachable buffers for too
- * long.
+ * memory runs out. Near the memory limit, this code measures more often and forces garbage
+ * collections. The collections are forced because V8 does not know how little memory is left. V8
+ * alone might free unused buffers too late.
  */
 
 import fs from 'node:fs';

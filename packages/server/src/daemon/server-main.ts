@@ -1,9 +1,12 @@
 /**
- * `zabra server`: parses the arguments, runs a server and shuts it down. The first SIGTERM, SIGINT
- * or SIGHUP starts a graceful shutdown, and a second signal ends the process immediately. There are
- * two exceptions for SIGHUP: it reopens the log files if there are any, and it is ignored under
- * `nohup`. If the server is a child of `zabra ensemble`, the exit of that parent counts as a
- * signal. Every fatal error prints one line on standard error.
+ * `zabra server`: parses the arguments, runs a server and shuts it down. Every fatal error prints
+ * one line on standard error.
+ *
+ * The first SIGTERM, SIGINT or SIGHUP starts a graceful shutdown. A second signal ends the process
+ * immediately. These cases are special:
+ * - If the server writes its log messages to files, SIGHUP only reopens those files.
+ * - Under `nohup`, SIGHUP never stops the server.
+ * - If `zabra ensemble` started the server, the exit of that parent process acts like a signal.
  */
 
 import fs from 'node:fs';

@@ -1,8 +1,11 @@
 /**
- * Determines the memory limit of this process. This is the smallest limit among the process's
- * cgroup (v1 or v2) and that cgroup's ancestors, or the machine's memory if there is no such limit.
- * Depending on how a container was created, the cgroup path that the kernel reports may not be
- * visible in the container. In that case, the root of the cgroup mount is the container's cgroup.
+ * Determines the memory limit of this process. The code reads the limits of the process's cgroup
+ * (v1 or v2) and of all its ancestors, and uses the smallest. If no cgroup has a limit, the result
+ * is the machine's memory.
+ *
+ * The kernel reports the path of the process's cgroup. In some containers that path is not visible,
+ * depending on how the container was created. The container's cgroup is then the root of the cgroup
+ * mount.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,8 @@
 /**
- * Creates the output file of a command. The file is first written under a temporary name, so that a
- * full disk or an interruption leaves no partial file that looks complete. Only the owner can read
- * the file, because backups and exports bypass ACLs. The name `-` means standard output.
+ * Creates the output file of a command. The file is first written under a temporary name. A full
+ * disk or an interruption therefore never leaves a partial file under the final name. Only the
+ * owner can read the file, because ACLs do not protect the data in backups and exports. The name
+ * `-` means standard output.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * Identifies Zabra and Apache ZooKeeper server processes and their data directories. A PID file
- * outlives its process: after a reboot the ID may belong to an unrelated process, which must not be
- * mistaken for a server or killed.
+ * Identifies Zabra and Apache ZooKeeper server processes and their data directories. A PID file can
+ * remain after its process has exited. After a reboot, the PID in the file may belong to an
+ * unrelated process. That process must not be mistaken for a server or killed.
  */
 
 import { spawnSync } from 'node:child_process';

@@ -1,8 +1,10 @@
 /**
- * Makes a server's files appear to end at a chosen zxid or time, so that the server's startup code
- * loads the state of that point in time. The files are not changed; a reader hides the later
- * transactions. The reader also hides the file that records how far the log was synced, because
- * startup would otherwise report the hidden transactions as lost.
+ * Makes a server's files appear to end at a chosen zxid or time. The server's startup code then
+ * loads the state as of that point. The files are not changed. Instead, the startup code uses a
+ * file reader that hides the later transactions.
+ *
+ * The reader also hides the file that records how far the log was synced. If the startup code saw
+ * that file, it would report the hidden transactions as lost.
  */
 
 import { ZXID_MAX, ZXID_NONE, zxidFromHex } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
  * Retrieves the activity report of one member for `zabra top`. The report includes znode paths if
- * the operator has enabled that. If the member provides no report, the result is a message that
- * explains the reason and the remedy.
+ * the operator has enabled the reporting of paths. If the member provides no report, the result is
+ * a message that explains the reason and the remedy.
  */
 
 import type { ConnectionOptions } from 'node:tls';

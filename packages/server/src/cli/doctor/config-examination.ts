@@ -1,6 +1,6 @@
 /**
  * Checks the configuration for `zabra doctor`, by reading it as the server would at startup. It
- * reports each distinct error, and classifies each key and system property, for example as
+ * reports each distinct error. It also classifies each key and system property, for example as
  * honoured, refused or unknown. The tables of keys in `config/` determine the classification. A
  * configured value is printed only if the server's own error message would also show it.
  */

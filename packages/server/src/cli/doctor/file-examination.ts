@@ -1,8 +1,10 @@
 /**
- * Checks old logs, old snapshots, the epoch files and the watermark file for damage, for `zabra
- * doctor`. (The watermark file records how far the log is known to be synced.) A server can start
- * without noticing such damage, so these files need a check of their own. Incomplete files that a
- * killed Apache server left behind do not count as damage.
+ * Implements the `zabra doctor` check for damaged files. It covers old logs, old snapshots, the
+ * epoch files and the watermark file. The watermark file records how far the log is known to be
+ * synced.
+ *
+ * A server can start without noticing such damage, so these files need a check of their own. An
+ * Apache server can leave incomplete files when it is killed. Those files do not count as damage.
  */
 
 import { epochOf, makeZxid, ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -3,9 +3,11 @@
  * the tests are derived from this table. Scripts rely on the codes of the findings, so a code never
  * changes its meaning.
  *
- * A blocker means that the server would not start, would lose data, has damaged data, or would lack
- * a configured security feature. A warning means that the server starts but something needs
- * attention. A note requires no action.
+ * Each finding is a blocker, a warning or a note:
+ * - A blocker means that the server would not start, would lose data, has damaged data, or would
+ *   lack a configured security feature.
+ * - A warning means that the server starts but something needs attention.
+ * - A note requires no action.
  */
 
 type Severity = 'blocker' | 'warning' | 'note';

@@ -1,8 +1,8 @@
 /**
- * Tests whether this server's truststore accepts this server's own certificate, both as a client
- * certificate and as a server certificate. The test is a TLS handshake in memory, in which this
- * server is both the client and the server. Other members will reach the same result if they have
- * the same truststore.
+ * Tests whether this server's truststore accepts this server's own certificate. The certificate
+ * must be valid both as a client certificate and as a server certificate. The test runs a TLS
+ * handshake in memory, with this server on both ends. Other members that have the same truststore
+ * will accept or reject the certificate in the same way.
  */
 
 import { duplexPair } from 'node:stream';

@@ -1,8 +1,11 @@
 /**
- * Copies a server's data files for `zabra recover`. It makes a durable backup before a recovery
- * changes anything. A server keeps its old snapshots and logs under other names when a leader
- * overwrites client writes. With `--kept`, this code copies those old files. A copy shares disk
- * blocks with the original if the file system supports that.
+ * Copies a server's data files for `zabra recover`. There are two kinds of copies:
+ * - Before a recovery changes anything, this code makes a durable backup of the current files.
+ * - `zabra recover --kept` exports data that a leader has replaced. When a leader overwrites client
+ *   writes on a server, that server keeps its old snapshots and logs under other names. This code
+ *   copies those old files into separate data directories.
+ *
+ * A copy shares disk blocks with the original if the file system supports that.
  */
 
 import fs from 'node:fs';

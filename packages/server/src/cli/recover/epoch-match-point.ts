@@ -1,9 +1,11 @@
 /**
- * Finds the "match point" of an epoch for `zabra recover --merge`: the transaction that directly
- * precedes the first transaction of that epoch. Zxids alone cannot identify it, because a new
- * leader may have discarded the last transactions of the previous epoch. The match point is the
- * same on every member, so the files of any member can serve as evidence. A wrong match point would
- * drop committed transactions, or bring back discarded transactions.
+ * Finds the "match point" of an epoch for `zabra recover --merge`. The match point is the last
+ * transaction in the history before the first transaction of that epoch.
+ *
+ * A new leader may have discarded the last transactions of the previous epoch. The match point
+ * therefore cannot be identified from zxids alone. However, it is the same on every member, so it
+ * can be determined from the files of any member. With a wrong match point, the merge would drop
+ * committed transactions or restore discarded transactions.
  */
 
 import { counterOf, epochOf, makeZxid, ZXID_NONE } from '@zabra/protocol';

@@ -3,9 +3,10 @@
  * states which member's history to follow, whether that history is complete, and which data will be
  * written.
  *
- * The most advanced history is chosen, as in a leader election. That history is complete if the
- * files prove, for a quorum of members, that none of them had a later transaction. Any committed
- * transaction was stored by at least one member of every quorum.
+ * The plan chooses the most advanced history, as a leader election does. It then checks whether a
+ * later transaction can have been committed. Every quorum includes at least one member that stored
+ * a given committed transaction. The plan therefore looks for a quorum of members whose files prove
+ * that they stored no later transaction. If such a quorum exists, the chosen history is complete.
  */
 
 import { EPOCH_MAX, makeZxid } from '@zabra/protocol';

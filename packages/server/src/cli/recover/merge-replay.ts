@@ -1,7 +1,7 @@
 /**
  * Makes one attempt to rebuild the data for `zabra recover --merge`. It loads one member's
  * snapshot, and then replays intact log entries from all members. If the rebuilt data does not
- * match a stored digest, this class only records the mismatch; the caller decides whether to try
+ * match a stored digest, this class only records the mismatch. The caller decides whether to try
  * another snapshot.
  */
 

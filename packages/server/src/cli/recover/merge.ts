@@ -1,8 +1,8 @@
 /**
- * `zabra recover --merge`: reads the data directories of all given members, shows the plan, and
- * replaces this server's history with a snapshot of the merged state. The snapshot is installed
- * atomically, so an interrupted merge leaves either the old files or the new state. The merge can
- * then be repeated.
+ * `zabra recover --merge`: reads the data directories of all given members, and shows a plan for
+ * merging them. It then replaces this server's history with a snapshot of the merged state. The
+ * snapshot is installed atomically, so an interrupted merge leaves either the old files or the new
+ * state. The merge can then be repeated.
  */
 
 import fs from 'node:fs';

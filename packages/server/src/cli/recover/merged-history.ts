@@ -2,10 +2,10 @@
  * Builds one transaction history from the intact parts of several data directories, for `zabra
  * recover --merge`:
  * 1. It determines which zxids belong to the history, working backwards epoch by epoch (see
- * `epoch-match-point.ts`). This excludes transactions that a leader discarded. If several sequences
- * of zxids are possible, the digests in the logs decide between them.
+ *    `epoch-match-point.ts`). This step excludes transactions that a leader discarded. If several
+ *    sequences of zxids are possible, the digests in the logs decide between them.
  * 2. It loads the newest intact snapshot of that history.
- * 3. It replays the later transactions, and stops at the first one that has no intact copy.
+ * 3. It replays the later transactions, and stops at the first transaction that has no intact copy.
  */
 
 import { epochOf, makeZxid } from '@zabra/protocol';

@@ -2,15 +2,17 @@
  * Plans the recovery from the permanent loss of a quorum. The plan states which data is kept, which
  * members remain, and the new epoch. Planning uses a dry run and changes nothing.
  *
- * Lost transactions cannot silently reappear, for these reasons:
- *   - The history restarts in an epoch above any epoch that the lost members can have seen. None
- *     of their zxids is reused, and clients that were ahead of this server are accepted.
- *   - The new history starts with a snapshot, and the earlier log is removed. A member with the old
- *     history cannot be synchronized by a diff, so its history is replaced completely.
- *   - This server's currentEpoch is higher than that of every lost member, so no lost member wins
- *     an election against this server.
- *   - Lost members that still have the old server list cannot form a quorum, as long as most of
- *     the lost members stay down.
+ * The lost members may hold transactions that this server lacks. Those transactions cannot silently
+ * reappear after the recovery, for these reasons:
+ * - The new epoch is higher than any epoch that the lost members can have seen. No old zxid is
+ *   therefore reused. This server also accepts clients that had seen zxids beyond its old history.
+ * - The new history starts with a snapshot, and the earlier log is removed. Without that log, this
+ *   server cannot send a diff to a member that has the old history. Such a member receives a
+ *   snapshot, which replaces its history completely.
+ * - This server's currentEpoch is higher than that of every lost member. No lost member can
+ *   therefore win an election against this server.
+ * - Some lost members may restart with the old server list. They cannot form a quorum as long as
+ *   most of the lost members stay down.
  */
 
 import { EPOCH_MAX, epochOf, int64Hex, makeZxid, zxidToHex } from '@zabra/protocol';

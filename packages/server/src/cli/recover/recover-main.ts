@@ -1,8 +1,9 @@
 /**
  * `zabra recover`: recovers from the permanent loss of a quorum. It works offline, on the disk of a
- * surviving member. Without a confirmation, it only shows the plan. The exit code is 0 if the plan
- * was applied or shown, 1 if the recovery failed or was not confirmed, and 2 for invalid arguments
- * or configuration.
+ * surviving member. Without a confirmation, it only shows the plan. The exit codes are:
+ * - 0: the plan was applied or shown.
+ * - 1: the recovery failed or was not confirmed.
+ * - 2: the arguments or the configuration are invalid.
  */
 
 import path from 'node:path';

@@ -1,8 +1,10 @@
 /**
- * Splits input lines into words, and parses a command's options like ZooKeeper's shell: options may
- * appear anywhere, letters may be combined (`-sw`), a value may be separate or attached (`-v 3`,
- * `-v3`), and `--` ends the options. An unknown `-x` is rejected, even if it was meant as a path or
- * data (operations.md 4.3 and 4.5).
+ * Splits input lines into words, and parses a command's options as ZooKeeper's shell does
+ * (operations.md 4.3 and 4.5):
+ * - Options may appear anywhere, and their letters may be combined (`-sw`).
+ * - An option's value may be separate (`-v 3`) or attached (`-v3`).
+ * - `--` ends the options.
+ * - An unknown option such as `-x` is rejected, even if the user meant it as a path or as data.
  */
 
 import { cliFailure } from './shell-failure.ts';

@@ -1,7 +1,8 @@
 /**
  * The interactive shell: reads lines from a terminal or a pipe, and completes each command before
- * it reads the next. A terminal gets a line editor with completion, and watch events are printed
- * above the current input. A pipe gets the same prompts without echo (operations.md 4.3).
+ * it reads the next. On a terminal, the shell provides a line editor with completion, and prints
+ * watch events above the current input. With a pipe, the shell prints the same prompts but does not
+ * echo the input (operations.md 4.3).
  */
 
 import { clearLine, cursorTo } from 'node:readline';

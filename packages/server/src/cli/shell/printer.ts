@@ -2,9 +2,10 @@
  * Printer: the shell's output. Results go to standard output, and notes and errors to standard
  * error (operations.md 4.1).
  *
- * ZK_CLI_COMPAT=3.4 selects the output of ZooKeeper 3.4, which the Kubernetes tutorial shows and
- * older scripts parse: events end with the path, and reading or writing a znode prints its stat on
- * standard error. Exit codes and session closing are unaffected.
+ * ZK_CLI_COMPAT=3.4 selects the output format of ZooKeeper 3.4. The Kubernetes tutorial shows that
+ * format, and older scripts parse it. In that format, the line for an event ends with the path.
+ * Commands that read or write a znode also print the znode's stat on standard error. The variable
+ * does not affect exit codes or how the session is closed.
  */
 
 import type { Stat, WatchEvent } from '@zabra/client';

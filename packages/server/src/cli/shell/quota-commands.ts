@@ -6,7 +6,8 @@
  *
  *   count=2,bytes=-1=;byteHardLimit=-1;countHardLimit=-1
  *
- * The extra `=` hides the hard limits from older parsers. The value -1 means no limit.
+ * The extra `=` after the value of `bytes` makes older parsers ignore the hard limits. The value -1
+ * means no limit.
  */
 
 import { isZooKeeperError } from '@zabra/client';

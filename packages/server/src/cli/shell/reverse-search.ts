@@ -1,8 +1,8 @@
 /**
  * Implements Ctrl-R, which searches the command history for a substring, newest first, as in bash
- * and ZooKeeper's shell. Node's line editor does not support this key. This filter therefore sits
- * between the terminal and the editor, and passes the matching line to the editor as if the user
- * had typed it.
+ * and ZooKeeper's shell. Node's line editor does not support this key. This file therefore filters
+ * the terminal's input before the editor receives it. The filter passes the matching line to the
+ * editor, as if the user had typed that line.
  */
 
 import { clearLine, cursorTo } from 'node:readline';

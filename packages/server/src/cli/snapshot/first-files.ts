@@ -1,7 +1,10 @@
 /**
  * Writes a restored backup into the empty data directories of a server. The data is written as one
- * snapshot in a new epoch, so its zxid is higher than every earlier zxid. As a result, an old log
- * file cannot undo the restore, and the server refuses no client for having seen a higher zxid.
+ * snapshot in a new epoch, so the snapshot's zxid is higher than every earlier zxid. This has two
+ * effects:
+ * - An old log file cannot undo the restore, because its transactions have lower zxids.
+ * - No client has seen a higher zxid, so the server does not have to refuse clients for that
+ *   reason.
  */
 
 import fs from 'node:fs';

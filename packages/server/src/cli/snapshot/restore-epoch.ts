@@ -1,8 +1,10 @@
 /**
  * Chooses the epoch in which a restored ensemble begins (ADR 36). The epoch must be higher than
- * every epoch that clients have seen, including the epochs of earlier restores. It must also be the
- * same on all members that are restored together. Otherwise, a member that joins later with a
- * higher epoch could replace the data that the other members have written since the restore.
+ * every epoch that clients have seen, including the epochs of earlier restores.
+ *
+ * All members that are restored together must also get the same epoch. If their epochs differed, a
+ * member with a higher epoch could join later and win an election. That member could then replace
+ * the data that the other members had written since the restore.
  */
 
 import fs from 'node:fs';

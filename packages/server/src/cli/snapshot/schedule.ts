@@ -1,8 +1,8 @@
 /**
  * `zabra snapshot save --schedule`: backs up an ensemble continuously. It starts a child process
- * that follows the ensemble as an observer, and copies that observer's transactions and snapshots
- * into the backup. The command stops on a signal, or when it has been unable to back up for the
- * duration of `--timeout`.
+ * that follows the ensemble as an observer. The command copies that observer's transactions and
+ * snapshots into the backup. The command stops on a signal. It also stops if backing up has been
+ * impossible for the duration of `--timeout`.
  */
 
 import fs from 'node:fs';

@@ -4,9 +4,10 @@
  *
  * Two temporary znodes make it safe to repeat an interrupted move:
  * - The marker, `SOURCE/zabra-moving`, shows that deletion has begun and the source is incomplete.
- * A repeated command with `--mirror` then deletes nothing at the target.
- * - The receipt, `SOURCE.zabra-moved`, shows that deletion has finished. It replaces the marker in
- * the last transaction, and is deleted after the command has reported success.
+ *   If the marker exists, a repeated command deletes nothing at the target, even with `--mirror`.
+ * - The receipt, `SOURCE.zabra-moved`, shows that deletion has finished. The last transaction of
+ *   the move replaces the marker with the receipt. The command deletes the receipt after reporting
+ *   success.
  */
 
 import { getText, isZooKeeperError } from '@zabra/client';

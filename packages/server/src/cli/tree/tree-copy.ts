@@ -1,8 +1,10 @@
 /**
- * Copies a subtree by writing only the differences between source and target, so repeating an
- * interrupted copy resumes it. A parent's ACL may forbid creating children, so a parent with a
- * restrictive ACL gets its ACL and its data only after its children are copied. Ephemerals are
- * skipped, because they belong to sessions.
+ * Copies a subtree by writing only the differences between source and target. If a copy is
+ * interrupted, running it again therefore continues the work.
+ *
+ * A znode's ACL may forbid the creation of children. For a znode with a restrictive ACL, the
+ * children are therefore copied first. The znode's own ACL and data are set afterwards. Ephemerals
+ * are skipped, because they belong to sessions.
  */
 
 import { type Acl, OPEN_ACL_UNSAFE } from '@zabra/client';

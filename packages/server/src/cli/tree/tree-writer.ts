@@ -1,7 +1,7 @@
 /**
  * Sends the changes of a tree copy to running servers, in order. It groups the changes into multi
- * requests, and keeps several requests in flight. If a change fails, the error is therefore not
- * thrown at once, but by a later method call or by `end()`.
+ * requests, and keeps several requests in flight. A method can therefore return before its change
+ * has been applied. If that change fails, a later method call or `end()` throws the error.
  */
 
 import type { Acl, CreateOp, DeleteOp, SetDataOp, ZooKeeperClient } from '@zabra/client';

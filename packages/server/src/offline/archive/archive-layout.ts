@@ -2,8 +2,8 @@
  * Defines the directory layout of a scheduled backup:
  * - `archive` holds the backup itself.
  * - `version-2` holds the working files of the observer process that receives the data.
- * - `earlier` holds the backup that release 0.2.0 made in this directory, if there was one. That
- * release kept its backup in `version-2`.
+ * - `earlier` holds any old backup that Zabra 0.2.0 made in this directory. That release kept its
+ *   backup in `version-2`.
  */
 
 import fs from 'node:fs';

@@ -1,9 +1,9 @@
 /**
  * Copies transactions and snapshots into the archive of a scheduled backup (ADR 36). The source is
  * the data directory of an observer that follows the ensemble. The observer may truncate or replace
- * its files at any time. The writer therefore appends transactions only if those files still
- * contain the last archived transaction or snapshot. Otherwise, the archive continues after a gap,
- * with a new snapshot.
+ * its files at any time. Before appending, the writer therefore checks that those files still
+ * contain the last archived transaction or snapshot. If the check fails, the writer leaves a gap in
+ * the archive and continues from a new snapshot.
  */
 
 import fs from 'node:fs';

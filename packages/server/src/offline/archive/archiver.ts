@@ -1,6 +1,6 @@
 /**
  * Decides which data a scheduled backup copies into its archive (ADR 36). The data comes from an
- * observer process that follows the ensemble. Each step:
+ * observer process that follows the ensemble. The backup runs in repeated steps, and each step:
  * - copies the newly committed transactions;
  * - adds a snapshot if one is due, or if transactions are missing;
  * - records the time up to which the archive is complete.

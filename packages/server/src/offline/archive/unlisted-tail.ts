@@ -1,8 +1,9 @@
 /**
  * Handles a backup archive whose last log file is longer than the archive's manifest states. The
- * extra bytes are moved to a separate file instead of being deleted. After a crash they are not
- * needed, because the backup fetches them again. But if someone replaced the manifest with an older
- * version, the extra bytes may be the only copy of some transactions.
+ * extra bytes are moved to a separate file instead of being deleted. If a crash caused the
+ * difference, the extra bytes are not needed, because the backup fetches them again. However,
+ * someone may instead have replaced the manifest with an older version. The extra bytes may then be
+ * the only copy of some transactions.
  */
 
 import fs from 'node:fs';

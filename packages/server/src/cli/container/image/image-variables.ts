@@ -1,8 +1,8 @@
 /**
  * Maps the environment variables of three common ZooKeeper images (Docker's official image,
  * Bitnami's and Confluent's) to lines of zoo.cfg. If several variables map to the same line, the
- * first variable that is set is used. The variables of the official image come last, because that
- * image always sets them to defaults.
+ * first variable that is set is used. The official image always sets its variables to default
+ * values. Those variables therefore have the lowest priority.
  */
 
 import fs from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Detects that the directory of the transaction log has changed. A server that starts without its
- * log loses all transactions after its last snapshot.
+ * Refuses to start a server if the transaction log's directory setting has changed but the log
+ * files were not moved. A server that starts without its log loses all transactions after its last
+ * snapshot.
  */
 
 import fs from 'node:fs';

@@ -1,8 +1,8 @@
 /**
  * Builds a pod's zoo.cfg from the shared configuration and the member list. The initial list is
  * derived from the name of the StatefulSet. After a reconfiguration, the list is stored in a file
- * on the pod's volume, and that file takes precedence. The number of pods therefore does not
- * determine the voters. The code here performs no I/O.
+ * on the pod's volume, and that file takes precedence. Changing the number of pods therefore does
+ * not by itself change the voters. The code here performs no I/O.
  */
 
 import { ConfigError } from '../../../config/config-error.ts';

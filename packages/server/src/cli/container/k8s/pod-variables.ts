@@ -1,6 +1,8 @@
 /**
- * Handles the `ZOO_` variables that a pod may still have from another image or chart, other than
- * those for SASL. Each one is applied, refused or reported, because it may protect the data.
+ * Handles `ZOO_` environment variables that remain in a pod's manifest from another image or chart.
+ * Such a variable may be meant to protect the data, so it is not ignored silently. The server
+ * applies the variable, refuses to start, or reports that the variable has no effect. The variables
+ * for SASL are handled in `pod-logins.ts`.
  */
 
 import { refusal } from '../../../config/config-error.ts';
