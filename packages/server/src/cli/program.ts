@@ -127,7 +127,8 @@ function addServers(program: Command): void {
     .description('Run a local ensemble and show its state. Ctrl-C stops it and keeps its data.')
     .option(
       '--base-port <port>',
-      'First client port; quorum, election and health ports start 100, 200 and 1000 higher',
+      'First client port. Quorum ports start at this port + 100, election ports at + 200, and ' +
+        'health ports at + 1000',
       '2181',
     )
     .option('--data <directory>', 'Directory for data and logs', './data')

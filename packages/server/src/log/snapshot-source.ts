@@ -67,7 +67,7 @@ export class SnapshotSource {
 export function decompressorFor({ decompressors }: DiskReader, name: string): Decompressor | null {
   const compression = compressionOfName(name);
   if (compression === 'none') return null;
-  assert(decompressors !== null, `Cannot read "${name}": this disk has no decompressors`);
+  assert(decompressors !== null, `Cannot read "${name}": decompression is not available here`);
   return decompressors[compression]();
 }
 

@@ -35,7 +35,7 @@ export function parsePlace(text: string): Place {
 export function isExistingFile(text: string): boolean {
   if (!fs.existsSync(text)) return false;
   if (!ADDRESS.test(text)) return true;
-  const remedy = `Write "./${text}" for the file, or rename it to reach the servers`;
+  const remedy = `If you mean the file, pass "./${text}". If you mean the servers, rename the file`;
   throw new Error(`Cannot use "${text}": it is both an address and a file here. ${remedy}`);
 }
 

@@ -95,12 +95,12 @@ const MEASURED: readonly MetricSpec[] = [
   ),
   detailed(
     'write_commitproc_time_ms',
-    'Time from receiving a write from a client of this server to committing it, in ms',
+    'Time to commit a write of a client of this server, in ms',
     (s) => s.updateLatencyMs,
   ),
   detailed(
     'local_write_committed_time_ms',
-    'Time from receiving a write from a client of this server to committing it, in ms',
+    'Time to commit a write of a client of this server, in ms',
     (s) => s.updateLatencyMs,
   ),
   detailed(
@@ -110,7 +110,7 @@ const MEASURED: readonly MetricSpec[] = [
   ),
   detailed(
     'read_commitproc_time_ms',
-    'Time from receiving a read from a client of this server to answering it, in ms',
+    'Time to answer a read of a client of this server, in ms',
     (s) => s.readLatencyMs,
   ),
   detailed('read_final_proc_time_ms', 'Time to answer a read; always 0', (s) =>
