@@ -6,13 +6,14 @@
  * out of date. The server recreates the file only if a safe value is known. The rules for a safe
  * value are:
  *
- *   accepted  A promise not to follow a leader of a lower epoch. A value that is too high only
- *             wastes an epoch. A value that is too low lets two leaders share an epoch. The new
- *             value is the upper bound stored in `watermark`, or else EPOCH_LEAP epochs ahead.
- *   current   The epoch of this server's history. In an election, a value that is too high, or at
- *             least two epochs too low, would rank this server wrongly. If only two consecutive
- *             epochs are possible, the lower epoch is safe. The reason is that a server with the
- *             higher epoch has all of this server's transactions.
+ *   accepted  This server has promised not to follow a leader of a lower epoch. A value that is too
+ *             high only wastes an epoch. A value that is too low lets two leaders share an epoch.
+ *             The new value is the upper bound stored in `watermark`. Without such a bound, the
+ *             server adds EPOCH_LEAP to the highest epoch that its data shows.
+ *   current   This is the epoch of the server's history, and elections rank servers by it. A value
+ *             that is too high gives a wrong rank. So does a value that is two or more epochs too
+ *             low. If the lost value must have been either N or N + 1, the server uses N. This is
+ *             safe because any server with epoch N + 1 has all of this server's transactions.
  */
 
 import { assert, EPOCH_MAX, epochOf, utf8Decode } from '@zabra/protocol';
@@ -124,7 +125,7 @@ export function highestEpochs(
 const WHICH = `If the current epoch is correct, write it into "${ACCEPTED_EPOCH_FILE}"`;
 
 export function encodeEpoch(epoch: number): Uint8Array {
-  assert(epoch >= 0 && epoch <= EPOCH_MAX, `Cannot store epoch ${epoch}`);
+  assert(epoch >= 0 && epoch <= EPOCH_MAX, `Cannot store epoch ${epoch}: it is out of range`);
   return Uint8Array.from(String(epoch), (digit) => digit.charCodeAt(0));
 }
 

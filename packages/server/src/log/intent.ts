@@ -5,17 +5,18 @@
  * the record is written, the server always completes the operation. After a crash, the server
  * completes it at the next startup (`roll-forward`).
  *
- *   zabra.intent = a side record (`side-record`) with
- *     int  kind            1 truncate, 2 install
- *     zxid zxid            where the history ends afterwards
- *     zxid keptSegment     truncate: the log file to truncate, ZXID_NONE if none remains
- *     long keptBytes       truncate: its size afterwards
- *     bool watermark       whether the log had a valid watermark
+ *   The file contains one checksummed record (`side-record`) with these fields:
+ *     int  kind            1 for a truncation, 2 for a snapshot installation
+ *     zxid zxid            the last zxid of the history after the operation
+ *     zxid keptSegment     the log file that a truncation shortens; ZXID_NONE if no file remains
+ *     long keptBytes       the size of that log file after the truncation
+ *     bool watermark       whether the log had a valid `zabra.watermark` file
  *     int  n, n * ustring  the existing log files
  *     int  n, n * ustring  the existing snapshots
- *     zxid keptZxid        install: the end of the old history, whose files are renamed and
- *                          kept; ZXID_NONE if they are removed (version 2)
- *     int  repairNumber    install: if above 0, they are set aside under this number (version 3)
+ *     zxid keptZxid        the last zxid of the old history, if an installation renames and keeps
+ *                          the old files; ZXID_NONE if it removes them (since version 2)
+ *     int  repairNumber    if above 0, an installation renames the old files and puts this number
+ *                          in their names (since version 3)
  *
  * The two lists name the files that existed when the intent was written (ADR 8). Any other log file
  * or snapshot shows that another server has used the directory since then. In that case, the intent

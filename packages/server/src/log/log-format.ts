@@ -3,7 +3,8 @@
  *
  *   file    = header entry* zero*
  *   header  = 5A 4B 4C 47 ("ZKLG"), int version 2, long dbid         Apache checks only the magic
- *   dbid    = 0, or a link: 1 zero bit, 10 check bits, 53 bits of the preceding zxid (`continuity`)
+ *   dbid    = 0, or a link to the preceding transaction (`continuity`)
+ *   link    = 1 zero bit, 10 check bits, 53 bits that hold the zxid of that transaction
  *   entry   = long checksum, int length, payload of that length, 42 ('B')
  *
  * The checksum is the Adler-32 of the payload, zero-extended. A length of 0 ends the file. The
@@ -63,7 +64,7 @@ export function isTxnType(type: number): boolean {
 
 /** `link` is the zxid that precedes the first entry, or ZXID_NONE to omit it. */
 export function writeLogHeader(target: Uint8Array, link = ZXID_NONE): void {
-  assert(target.length >= LOG_HEADER_BYTES, 'A log header takes 16 bytes');
+  assert(target.length >= LOG_HEADER_BYTES, 'A log header must have 16 bytes');
   const view = new DataView(target.buffer, target.byteOffset, LOG_HEADER_BYTES);
   view.setInt32(0, LOG_MAGIC);
   view.setInt32(4, LOG_VERSION);

@@ -3,10 +3,11 @@
  * snapshot directory, so they survive the loss of the log directory. Without the markers, a server
  * that has lost its log would mistake its last snapshot for the latest state.
  *
- *   zabra.newest-log     In an ensemble: the zxid of the newest log file (format: `side-record`).
- *   zabra.log-elsewhere  With a separate log directory: the sequence number that `zabra.watermark`
- *                        had when the newest log file was started.
- *   zabra.diverged       Text that explains why the other members found this history to be wrong.
+ *   zabra.newest-log     An ensemble member stores the zxid of its newest log file here. The format
+ *                        is defined in `side-record`.
+ *   zabra.log-elsewhere  A server with a separate log directory writes this file. It contains the
+ *                        sequence number that `zabra.watermark` had when the newest log file began.
+ *   zabra.diverged       This text explains why the other members found this history to be wrong.
  */
 
 import { utf8Decode, utf8Encode, ZXID_NONE } from '@zabra/protocol';

@@ -356,7 +356,8 @@ export class Recovery {
     if (this.#newestLogZxid !== slot.segmentZxid || slot.segmentZxid === ZXID_NONE) return null;
     const writtenZxid = Math.max(slot.syncedZxid, slot.segmentZxid);
     if (seenZxid >= writtenZxid) return null;
-    return `The newest log file is truncated: 0x${zxidToHex(writtenZxid)} was written to it`;
+    const lost = `transaction 0x${zxidToHex(writtenZxid)} was written to it but is now missing`;
+    return `The newest log file is truncated: ${lost}`;
   }
 
   #settleEpochs(replay: Replay): void {

@@ -251,7 +251,7 @@ export class Replay {
     const reason = this.#segment.damage?.reason ?? 'bytes follow the last entry';
     const { syncedZxid } = this.#bounds;
     const follows = scan.followingZxid !== ZXID_NONE;
-    const following = `and a whole entry 0x${zxidToHex(scan.followingZxid)} follows`;
+    const following = `and an intact entry with zxid 0x${zxidToHex(scan.followingZxid)} follows`;
     if (syncedZxid === null) {
       if (kind === 'bad') this.#refuse(reason);
       else if (follows) this.#refuse(`${reason}, ${following}`);

@@ -3,9 +3,11 @@
  * `zabra.intent` (`intent`). Each step is made durable before the next begins. Every step is
  * idempotent, so all steps are simply repeated after a crash.
  *
- *   truncate   remove the snapshots above the zxid and the later log files, then truncate
- *   install    remove all log files, rename the received snapshot, remove all other snapshots;
- *              if the old history is to be kept, its files are renamed instead of removed
+ *   truncate   The server removes the snapshots and log files that come after the target zxid.
+ *              It then truncates the last remaining log file.
+ *   install    The server removes all log files and gives the received snapshot its final name.
+ *              It then removes all other snapshots. If the old history must be kept, the server
+ *              renames the old files instead of removing them.
  *
  * Finally, `zabra.watermark` is rewritten for the new log, and `zabra.intent` is removed.
  */

@@ -116,7 +116,7 @@ export class ScrubPass {
   missingAt(snapshotZxid: number): ScrubFinding | null {
     if (snapshotZxid !== this.#baseZxid || this.#isNeededUnread) return null;
     const [reached, synced] = [zxidToHex(this.#reachedZxid), zxidToHex(this.#syncedZxid)];
-    const short = `the log ends at zxid 0x${reached}, but 0x${synced} was written`;
+    const short = `the log ends at zxid 0x${reached}, but transaction 0x${synced} was written`;
     const gap = this.#gap ?? (this.#reachedZxid < this.#syncedZxid ? short : null);
     if (gap !== null) return { directory: 'log', name: null, message: `Data is missing: ${gap}` };
     const message = `Data is missing: "${snapshotName(snapshotZxid)}" is missing`;

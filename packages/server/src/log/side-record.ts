@@ -3,8 +3,8 @@
  * directories (ADR 8). The format detects torn writes. A record can also be read by code written
  * for the previous or the next format version.
  *
- *   record = int magic, int version, int oldest version whose reader may use it,
- *            int length, payload of that length, int CRC-32 of all before it
+ *   record = int magic, int version, int oldest version that may read the record,
+ *            int length, payload of that length, int CRC-32 of all preceding bytes
  *
  * A later version may append fields to the payload. For any other change, it must raise the third
  * field, the oldest version that may read the record. A reader uses only the fields that it knows,

@@ -4,7 +4,7 @@
  *   file    = header body seal [digest seal [zxid seal]]
  *   header  = 5A 4B 53 4E ("ZKSN"), int version 2, long dbid         only the magic is checked
  *   dbid    = -1, or the snapshot's zxid (see below)
- *   body    = sessions, ACL table, znodes, "/": opaque here, self-delimiting
+ *   body    = sessions, ACL table, znodes, the end marker "/"        not parsed by this module
  *   seal    = long checksum, ustring "/"
  *   digest  = long zxid, int version, long tree digest
  *   zxid    = long last processed zxid

@@ -373,7 +373,7 @@ export class Storage {
   }
 
   #openRecovery(): Recovery | null {
-    assert(this.#sink !== null, 'There is no recovery to continue');
+    assert(this.#sink !== null, 'Cannot continue recovery: none is in progress');
     if (!this.txnLog.isSynced || !this.#work.isIdle || this.#epochStoresPending > 0) return null;
     // The epochs of a damaged history are only upper bounds.
     return new Recovery(this.#parts, this.damage === null ? this.#epochs : null, this.#sink);

@@ -5,23 +5,25 @@
  * zxid affects no transaction that is known to be acknowledged. Recovery truncates the log at such
  * damage. Damage at or before this zxid causes the log to be rejected.
  *
- *   zabra.watermark = slot at 0, slot at 4096, each a side record (`side-record`) with
- *     long   sequence        of two valid slots, the one with the higher sequence is used
- *     zxid   synced          -1: nothing is known to be synced
- *     zxid   segment         newest log file that Zabra created or was about to create, -1: none
- *     int    checksum        checksum of the first entry of that file
- *     zxid   previous        newest log file before that one, -1: none
- *     zxid   ownSince        Zabra wrote all log files from this one on
- *     long   acceptedEpoch   upper bound of the epochs that the writer accepted
- *     zxid   wholeSince      log files from this one on have no gap (version 2)
- *     zxid   committed       the history was committed at least up to here (version 3)
- *     long   historyId       assigned when the history began, 0: unknown (version 3)
- *     int    n, n * long     sids of the voters that last wrote the history, none for a standalone
- *                            server; n is -1 if they are unknown (version 3)
- *     int    currentEpoch    written before the file of that name; -1: unknown (version 4)
- *     bool   closed          no log file is open, so `synced` is exact (version 4)
- *     zxid   checkpoint      a committed transaction, -1: none (version 4)
- *     long   digest          this server's tree digest after that transaction (version 4)
+ *   The file has two slots, at byte offsets 0 and 4096. Each slot contains one checksummed record
+ *   (`side-record`) with these fields:
+ *     long   sequence        if both slots are valid, the slot with the higher sequence is used
+ *     zxid   synced          the log is synced up to this zxid; -1 if nothing is known to be synced
+ *     zxid   segment         the newest log file that Zabra created or was about to create, or -1
+ *     int    checksum        the checksum of the first entry in the log file `segment`
+ *     zxid   previous        the log file that precedes `segment`, or -1
+ *     zxid   ownSince        Zabra wrote this log file and all later log files
+ *     long   acceptedEpoch   an upper bound of the epochs that the server has accepted
+ *     zxid   wholeSince      the log has no gap from this log file onwards (since version 2)
+ *     zxid   committed       the history was committed at least up to this zxid (since version 3)
+ *     long   historyId       the ID given to the history when it began, or 0 (since version 3)
+ *     int    n, n * long     the IDs of the voters that last wrote the history; n is 0 for a
+ *                            standalone server, and -1 if the voters are unknown (since version 3)
+ *     int    currentEpoch    the server stores the current epoch here before it writes the file
+ *                            `currentEpoch`; -1 if unknown (since version 4)
+ *     bool   closed          true if no log file is open; `synced` is then exact (since version 4)
+ *     zxid   checkpoint      the zxid of a committed transaction, or -1 (since version 4)
+ *     long   digest          the server's tree digest after `checkpoint` (since version 4)
  *
  * The fields from segment to acceptedEpoch form a signature, which identifies the log that the
  * watermark describes (ADR 8). Apache does not update the watermark. However, Apache appends only

@@ -5,7 +5,7 @@
  * multi, the operation is a read.
  *
  *   request  path, version
- *   txn      path, version       as type check
+ *   txn      path, version       logged with the transaction type check
  */
 
 import { ErrorCode, OpCode, Perms } from '@zabra/protocol';

@@ -3,9 +3,9 @@
  * opcodes. The opcode and flags together determine the kind of znode, with different rules inside a
  * multi (client-protocol.md 8.1 and 9, ZooKeeper's `pRequest2TxnCreate`).
  *
- *   request  path, data, acl, flags [, ttl]         ttl only in createTTL
- *   txn      path, data, acl, ephemeral, parentCversion       create, create2
- *            path, data, acl, parentCversion [, ttl]          createContainer, createTTL
+ *   request  path, data, acl, flags [, ttl]         only createTTL has a ttl
+ *   txn      path, data, acl, ephemeral, parentCversion       for create and create2
+ *            path, data, acl, parentCversion [, ttl]          for createContainer and createTTL
  */
 
 import {

@@ -3,8 +3,8 @@
  * unused containers and TTL znodes. Clients may not send deleteContainer (client-protocol.md 8.2,
  * 8.6 and trap 29).
  *
- *   request  path, version        delete
- *            path                 deleteContainer
+ *   request  path, version        for delete
+ *            path                 for deleteContainer
  *   txn      path
  */
 

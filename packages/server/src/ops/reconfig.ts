@@ -87,7 +87,7 @@ function prepare(p: PrepareContext): number {
 function reply(database: Database, result: ApplyResult, w: JuteWriter): number {
   const { nodes } = database.tree;
   const ref = nodes.find(result.path);
-  assert(ref !== 0, `Cannot reply to reconfig: ${result.path} is gone`);
+  assert(ref !== 0, `Cannot reply to reconfig: znode ${result.path} does not exist`);
   nodes.writeData(ref, w);
   nodes.writeStat(ref, w, database.options.extendedTypes);
   return ErrorCode.OK;

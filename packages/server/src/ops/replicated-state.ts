@@ -196,7 +196,7 @@ export class ReplicatedState implements LoadOwner {
     // Pending events must be delivered before the reply and before the watches change.
     assert(
       watcher === null || this.database.events.isCaughtUp(watcher),
-      'Cannot read before pending events are delivered',
+      'Cannot read the tree before pending watch events are delivered',
     );
     const start = w.position;
     this.#reading.begin(request, watcher, w);

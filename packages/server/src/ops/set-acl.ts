@@ -4,7 +4,7 @@
  * trap 35).
  *
  *   request  path, acl, version
- *   txn      path, acl, version       the expanded list and the new version
+ *   txn      path, acl, version       holds the expanded ACL and the new ACL version
  */
 
 import { ErrorCode, type JuteReader, OPEN_ACL_UNSAFE, OpCode, Perms } from '@zabra/protocol';

@@ -134,6 +134,6 @@ function emptySlots<T>(): (T | undefined)[] {
 
 function put<T extends { readonly opcode: number }>(slots: (T | undefined)[], op: T): void {
   const slot = op.opcode - OPCODE_MIN;
-  assert(slots[slot] === undefined, `Two operations have the number ${op.opcode}`);
+  assert(slots[slot] === undefined, `Two operations have the same opcode ${op.opcode}`);
   slots[slot] = op;
 }

@@ -3,10 +3,10 @@
  * (storage-and-config.md 6.2). The field holds 0, a session id, or one of two special encodings
  * that no session id can equal.
  *
- *   00000000 00000000   persistent
- *   80000000 00000000   container
- *   ff0000tt tttttttt   TTL, 40 bits of milliseconds; only with extended types enabled
- *   anything else       ephemeral of that session
+ *   00000000 00000000   a persistent znode
+ *   80000000 00000000   a container znode
+ *   ff0000tt tttttttt   a TTL znode, if extended types are enabled; t is the TTL in ms (40 bits)
+ *   anything else       an ephemeral znode; the value is the id of the session that owns it
  */
 
 export const CONTAINER_OWNER_HI = -0x80000000;

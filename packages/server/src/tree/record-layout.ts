@@ -4,17 +4,18 @@
  *
  *   offset bytes
  *    0     68    Stat in wire order, big-endian, but with the stored cversion and ephemeralOwner
- *   68      4    parent           ref; in a copy: ref of the original record
- *   72      4    firstChild       ref
- *   76      4    next             ref of the next sibling, 0 for the last
- *   80      4    prev             ref of the previous sibling; in the first: ref of the last
+ *   68      4    parent           ref of the parent; a copy stores the ref of its original here
+ *   72      4    firstChild       ref of the first child
+ *   76      4    next             ref of the next sibling; the last sibling stores 0
+ *   80      4    prev             ref of the previous sibling; the first sibling refers to the last
  *   84      4    aclId            int32
- *   88      2    pathBytes        or LONG_PATH: an extent id is then stored instead of the path
- *   90      2    block size in units, and flags
- *   92      4    data             location of the data, unless it follows the path
+ *   88      2    pathBytes        path length, or LONG_PATH if the path is stored separately;
+ *                                 the id of that storage (`extents`) then replaces the path
+ *   90      2    block size in 16-byte units, and flags
+ *   92      4    data             location of the data, unless the data follows the path
  *   96      4    contentCrc       CRC-32 of path and data; for retired records, see retention.ts
  *  100      4    epoch            see retention.ts
- *  104      4    older            ref of the copy of an older version, 0 for none
+ *  104      4    older            ref of a copy that holds an older version of the znode, or 0
  *  108           path, then data
  *
  * All integers after the Stat are little-endian.

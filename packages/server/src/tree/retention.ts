@@ -80,7 +80,7 @@ export class Retention {
   /** Registers a reader, whose epoch must be the current one, and starts a new epoch. */
   admit(reader: RetainedReader): void {
     assert(this.#epoch < EPOCH_MAX, 'Cannot open a reader: the epoch counter is exhausted');
-    assert(reader.epoch === this.#epoch, `Cannot admit a reader of epoch ${reader.epoch}`);
+    assert(reader.epoch === this.#epoch, `Reader epoch ${reader.epoch} is not the current epoch`);
     this.#readers.push(reader);
     this.#retiredBefore.push(this.#retiredBytes);
     this.#epoch++;

@@ -172,7 +172,7 @@ export class Slabs {
 
   #addSlab(size: BlockSize): Slab {
     const number = this.#freeNumbers.pop() ?? this.#slabs.length;
-    assert(number < SLABS_MAX, `Cannot add a slab: there are ${number}`);
+    assert(number < SLABS_MAX, `Cannot add a memory slab: the limit of ${SLABS_MAX} is reached`);
     const blockBytes = size.units << UNIT_SHIFT;
     const bytes = Math.min(Math.max(SLAB_BYTES_MIN, blockBytes, size.bytes), SLAB_BYTES_MAX);
     const buffer = new ArrayBuffer(bytes);

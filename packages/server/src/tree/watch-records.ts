@@ -5,13 +5,14 @@
  *
  *   path block          offset bytes
  *                        0      4   slot << 4 | modes of the first watcher, 0 for none
- *                        4      4   ref of the first further watcher, 0 for none
- *                        8      2   pathBytes, or LONG_PATH: an extent's number is at 12
+ *                        4      4   ref of the second watcher's block, 0 for none
+ *                        8      2   length of the path, or LONG_PATH if the path is stored
+ *                                   separately; the id of that storage is then at offset 12
  *                       10          path
  *
  *   further watcher      0      4   slot << 4 | modes
- *                        4      4   ref of the next, 0 for the last
- *                        8      4   ref of the one before, 0 for the first
+ *                        4      4   ref of the next watcher's block, 0 for none
+ *                        8      4   ref of the previous watcher's block, 0 in the second watcher
  *                       12      4   ref of the path block
  *
  * A ref is the address of a block (`slabs`). An edge is a number that identifies a (path, watcher)

@@ -4,7 +4,7 @@
  * in: the leader adds a field to its PING, and the learner adds the field to its reply. Apache
  * servers never add the field and keep the usual timeouts.
  *
- *   data of a PING    = int floorMs          (null from Apache servers)
+ *   data of a PING    = int floorMs          (an Apache leader sends null instead)
  *   data of its reply = list of active sessions, int floorMs
  *
  * - `floorMs` is the shortest timeout that the receiver may apply to the sender. The sender sets it

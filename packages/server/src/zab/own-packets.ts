@@ -2,23 +2,23 @@
  * Defines the packets that only Zabra members exchange. They are never sent to Apache members,
  * which would log the unknown type and continue.
  *
- *   PREPARE             leader to follower: prepare to lead next         no data
- *   READY               the follower's reply                             no data
- *   HAND_OVER           leader to all: the next leader, and the zxid of the last transaction
- *                                                                        data = long sid
- *   SESSION_MOVED       leader to learner: moved to another server       data = long session
- *   REQUEST_LEADERSHIP  follower to leader: requests a transfer          no data
- *   KEPT_SESSION        learner to leader: the client stayed connected during a transfer; the
- *                       reply is REVALIDATE, false if another server owns the session now
- *                                                                        data = long session
- *   HEADROOM            follower to leader: the kinds of writes that it lacks resources for, and
- *                       how many more bytes it can store (ADR 33)        data = int, long bytes
- *   REFUSALS            leader to learner: the kinds of writes refused   data = int
- *   DIGEST              leader to learner: the digest of its tree at that zxid, before NEWLEADER
- *                       and when trees differ; the learner replies with its own digest
- *                                                                        data = `testimony`
- *   DIVERGED            leader to learner: the learner's tree was found to be wrong
- *                                                                        no data
+ *   PREPARE             The leader asks a follower to prepare to become the next leader. No data.
+ *   READY               The follower replies to PREPARE. No data.
+ *   HAND_OVER           The leader tells all learners which server leads next. The packet has the
+ *                       zxid of the last transaction. Data: long sid.
+ *   SESSION_MOVED       The leader tells a learner that a session has moved to another server.
+ *                       Data: long session.
+ *   REQUEST_LEADERSHIP  A follower asks the leader to transfer leadership to it. No data.
+ *   KEPT_SESSION        A learner reports that a client stayed connected during a leadership
+ *                       transfer. The leader replies with REVALIDATE. The reply is false if another
+ *                       server now owns the session. Data: long session.
+ *   HEADROOM            A follower reports which kinds of writes it lacks resources for. It also
+ *                       reports how many more bytes it can store (ADR 33). Data: int, long bytes.
+ *   REFUSALS            The leader tells a learner which kinds of writes are refused. Data: int.
+ *   DIGEST              The leader sends the digest that its tree has at the packet's zxid. It does
+ *                       so before NEWLEADER, and when two trees differ. The learner replies with
+ *                       its own digest. Data: see `testimony`.
+ *   DIVERGED            The leader tells a learner that the learner's tree is wrong. No data.
  *
  * All but the last two are sent only after UPTODATE. Like a leader, a follower sends HAND_OVER,
  * SESSION_MOVED and REFUSALS to its observers and accepts KEPT_SESSION from them.

@@ -175,7 +175,7 @@ export class DiskHeadroom extends ResourceHeadroom {
       ? [free(snap, 'dataDir')]
       : [free(snap, 'dataDir'), free(log, 'dataLogDir')];
     const kept = `${mibText(reserveOf(log))} and ${mibText(this.#keptBytes)} of snapshots`;
-    const forLog = isShared ? '' : ', and for the log of deletes';
+    const forLog = isShared ? '' : ', and for logging deletes';
     const purge = this.#purge === null ? 'set autopurge.purgeInterval and ' : '';
     const remedy = `Enlarge the disk, or ${purge}delete znodes`;
     return `${places.join(', ')}, and the server keeps room for ${kept}${forLog}. ${remedy}`;

@@ -248,7 +248,7 @@ export class Headroom {
     this.#watchLogAtMs = this.#nowMs + REFUSAL_LOG_MS;
     const { watchBytes, usedBytes, capacityBytes } = this.memory;
     const used = `${mibText(usedBytes)} of ${mibText(capacityBytes)} of memory are in use`;
-    const why = `${used}, ${mibText(watchBytes)} by watches (see zabra.memoryLimit)`;
+    const why = `${used}, of which watches use ${mibText(watchBytes)} (see zabra.memoryLimit)`;
     this.#log('error', 'Headroom', `Refusing new watches with OPERATIONTIMEOUT: ${why}`);
   }
 
@@ -259,6 +259,6 @@ export class Headroom {
     this.#isOverBudget = budget > 0 && usedBytes > (wasOver ? budget - budget / 64 : budget);
     if (wasOver || !this.#isOverBudget) return;
     const over = `more than the budget of ${mibText(budget)} (-Xmx, zabra.memory)`;
-    this.#log('warn', 'Headroom', `Data and watches use ${over}. Nothing is refused for that`);
+    this.#log('warn', 'Headroom', `Data and watches use ${over}. This is only a warning`);
   }
 }

@@ -142,9 +142,10 @@ export class MemoryHeadroom extends ResourceHeadroom {
   protected describe(): string {
     const { limitBytes, source, residentBytes } = this.#sample as MemorySample;
     const data = `data uses ${mibText(this.usedBytes - this.watchBytes)}`;
-    const watches = `watches ${mibText(this.watchBytes)}`;
+    const watches = `watches use ${mibText(this.watchBytes)}`;
     const used = `${data} and ${watches} of ${mibText(this.capacityBytes)}`;
-    const limit = `the process ${mibText(residentBytes)} of ${mibText(limitBytes)} (${source})`;
-    return `${used}, ${limit}. Delete znodes, end clients with many watches, or raise the limit`;
+    const resident = mibText(residentBytes);
+    const limit = `and the process uses ${resident} of ${mibText(limitBytes)} (${source})`;
+    return `${used}, ${limit}. Delete znodes, stop clients with many watches, or raise the limit`;
   }
 }

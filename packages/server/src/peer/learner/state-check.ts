@@ -45,7 +45,7 @@ export class StateCheck implements LearnerStateCheck {
     }
     state.agreement.isDisputed = true;
     const [own, other] = [int64Hex(witness.hi, witness.lo), int64Hex(theirs.hi, theirs.lo)];
-    const found = `its digest is 0x${own}, the leader's 0x${other}`;
+    const found = `its digest is 0x${own}, but the leader's digest is 0x${other}`;
     const message = `The data of this server differs at zxid 0x${zxidToHex(theirs.zxid)}: ${found}`;
     this.#server.log(
       'error',

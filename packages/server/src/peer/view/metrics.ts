@@ -178,7 +178,7 @@ const OWN_METRICS: readonly MetricSpec[] = [
   ),
   counter(
     'zabra_log_diffs',
-    'DIFF synchronizations of learners that began by reading log files',
+    'Learners synchronised by a DIFF that this server began to read from log files',
     (s) => s.logDiffCount,
   ),
   counter(
@@ -200,7 +200,7 @@ const OWN_METRICS: readonly MetricSpec[] = [
   ),
   counter('stale_requests', 'Stale requests processed', (s) => s.staleRequests),
   counter('stale_requests_dropped', 'Stale requests dropped', (s) => s.staleRequestsDropped),
-  counter('throttled_ops', 'Requests refused after throttling', (s) => s.throttledOps),
+  counter('throttled_ops', 'Requests refused for waiting too long', (s) => s.throttledOps),
   counter('request_throttle_wait_count', 'Requests throttled', (s) => s.throttleWaitCount),
   detailed(
     'request_throttle_queue_time_ms',

@@ -24,7 +24,7 @@ import {
 } from './metric-spec.ts';
 
 const NOTHING = atOnce(0);
-const NO_QUEUE = 'Always 0: packets are not queued. Has one sample per packet sent to a learner';
+const NO_QUEUE = 'Always 0, as packets are not queued; sampled for each packet sent to a learner';
 
 function packetsAtOnce({ packetsToLearners }: MetricView): SummarySet {
   return new Map([...packetsToLearners].map(([sid, count]) => [sid, atOnce(count)]));
@@ -95,12 +95,12 @@ const MEASURED: readonly MetricSpec[] = [
   ),
   detailed(
     'write_commitproc_time_ms',
-    'Time to commit a write of a client of this server, in ms',
+    'Time to commit a write that a client sent to this server, in ms',
     (s) => s.updateLatencyMs,
   ),
   detailed(
     'local_write_committed_time_ms',
-    'Time to commit a write of a client of this server, in ms',
+    'Time to commit a write that a client sent to this server, in ms',
     (s) => s.updateLatencyMs,
   ),
   detailed(
@@ -110,7 +110,7 @@ const MEASURED: readonly MetricSpec[] = [
   ),
   detailed(
     'read_commitproc_time_ms',
-    'Time to answer a read of a client of this server, in ms',
+    'Time that this server takes to answer a read from a client, in ms',
     (s) => s.readLatencyMs,
   ),
   detailed('read_final_proc_time_ms', 'Time to answer a read; always 0', (s) =>

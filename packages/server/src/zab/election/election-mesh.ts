@@ -280,7 +280,7 @@ export class ElectionMesh implements ElectionPeerOwner {
     const notification = readNotification(r);
     if (notification === null) {
       // S20: a malformed message is dropped, but the connection stays open.
-      this.#host.log('warn', 'QuorumCnxManager', `Ignored a malformed vote from ${peer.sid}`);
+      this.#host.log('warn', 'QuorumCnxManager', `Ignored a malformed vote from sid ${peer.sid}`);
       return;
     }
     const version = readDeclaration(r);

@@ -103,7 +103,7 @@ export class HandOver {
     this.#isReady = successor === null;
     this.#sinceMs = this.#host.nowMs();
     this.#untilMs = this.#sinceMs + PREPARE_MS;
-    this.#log('info', `Transferring leadership to ${this.#successorSid}`);
+    this.#log('info', `Transferring leadership to server ${this.#successorSid}`);
     successor?.send(OwnPacket.PREPARE, this.#owner.lastProposed);
     return null;
   }

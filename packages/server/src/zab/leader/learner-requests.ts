@@ -111,7 +111,8 @@ export class LearnerRequests {
   #onLeadershipWanted({ sid }: LearnerHandler): void {
     const objection = this.#handOver?.begin(sid) ?? null;
     if (objection === null) return;
-    this.#host.log('warn', 'LearnerHandler', `Cannot transfer leadership to ${sid}: ${objection}`);
+    const message = `Cannot transfer leadership to server ${sid}: ${objection}`;
+    this.#host.log('warn', 'LearnerHandler', message);
   }
 
   /**

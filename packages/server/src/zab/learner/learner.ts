@@ -361,7 +361,7 @@ export class Learner {
     const { lastLoggedZxid, committedZxid } = storage;
     const isCut = type === PacketType.TRUNC;
     if (isCut && this.#opZxid < Math.min(committedZxid, lastLoggedZxid)) {
-      return `it asks to undo committed transactions, up to ${zxidToHex(committedZxid)}`;
+      return `it asks to undo committed transactions, up to zxid 0x${zxidToHex(committedZxid)}`;
     }
     const zxid = isCut ? this.#opZxid : lastLoggedZxid;
     const told = start < 0 ? EMPTY_BYTES : buffer.subarray(start, end);
@@ -425,7 +425,7 @@ export class Learner {
     }
     const reached = this.#traffic?.history.lastCommitted ?? -1;
     if (reached < this.#opZxid && counterOf(this.#opZxid) !== 0) {
-      this.#askForSnapshot(`the received history ends too early, at ${zxidToHex(reached)}`);
+      this.#askForSnapshot(`the received history ends too early, at zxid 0x${zxidToHex(reached)}`);
       return;
     }
     if (this.#asksToSettleDoubt()) return;
