@@ -214,11 +214,11 @@ function addRepairs(program: Command): void {
     .option('--keep <ids>', 'IDs of the members that remain (default: only this server)')
     .addOption(repeated('--add <line>', 'Add a member by its server line; may be repeated'))
     .option('--epoch <number>', 'The new epoch (default: well above all known epochs)')
-    .option('--backup <directory>', 'Copy the current files here before changing them')
+    .option('--backup <directory>', 'Copy the data files to this directory before recovery')
     .option(
       '--kept <directory>',
-      'Do not recover; export to this directory the data that the server set aside when a ' +
-        'leader replaced its history',
+      'Export the old data of this server to this directory instead of recovering. The server ' +
+        'keeps that data when a leader overwrites it',
     )
     .option(
       '--yes <confirmation>',

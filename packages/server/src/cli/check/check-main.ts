@@ -28,7 +28,7 @@ export function checkCommand(): Command {
     .description('Measure disk, CPU and the latency to each host:port (writes test data)')
     .option(
       '--directory <directory>',
-      'Directory to test; use the disk of the transaction log',
+      'Directory to test; choose one on the same disk as the transaction log',
       '.',
     )
     .option('--seconds <count>', 'Duration of each measurement', seconds, 10)

@@ -86,7 +86,7 @@ export async function examineHistory(
     const first = survey.segments[0];
     // Trusting such logs would lose everything that preceded them.
     if (first !== undefined && counterOf(first.zxid) !== 1) {
-      findings.add('HISTORY-INCOMPLETE', `No snapshot, and the first log is "${first.name}"`);
+      findings.add('HISTORY-INCOMPLETE', `There is no snapshot; the first log is "${first.name}"`);
     } else findings.add('HISTORY-WITHOUT-SNAPSHOT', outcome.failure.message);
     // Retry with the logs trusted, to collect the remaining findings.
     outcome = await dryRun(new DryRunDisk(directories, isLive, watch), {
@@ -189,7 +189,7 @@ function examineRecovery(
     if (level === 'error' && !isConfirmed) findings.add('SNAPSHOT-DIGEST', message);
   }
   if (hasWatermark && storage.ownSinceZxid === ZXID_MAX) {
-    findings.add('WATERMARK-VOID', 'zabra.watermark describes a different log');
+    findings.add('WATERMARK-VOID', 'The file "zabra.watermark" does not match the current log');
   }
   if (state.digestMismatchCount > 0) {
     const first = zxidToHex(state.digestMismatchZxid);
@@ -211,7 +211,7 @@ function examineAgreement(
   const repairIf = (condition: string): string =>
     awaitsRepair ? `This member will repair the damage if ${condition}` : DOES_NOT_REPAIR;
   if (gap === null) {
-    const since = `No digest matches from 0x${zxidToHex(mismatchingSinceZxid)} on`;
+    const since = `No digest matches from transaction 0x${zxidToHex(mismatchingSinceZxid)} on`;
     findings.add(
       'HISTORY-DIVERGED',
       `${since}. ${repairIf('a Zabra leader detects the divergence')}`,

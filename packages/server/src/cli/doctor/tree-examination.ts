@@ -101,7 +101,7 @@ function examineSizes(census: Census, config: PeerConfig, findings: Findings): v
   }
   const children = census.largestChildren;
   if (children.bytes > outputBytesMax(config)) {
-    const sentence = `the children of "${children.path}" make a reply of ${children.bytes} bytes`;
+    const sentence = `the child list of "${children.path}" takes ${children.bytes} bytes`;
     findings.add('CHILDREN-MANY', sentence);
   }
 }

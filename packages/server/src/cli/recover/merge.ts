@@ -93,7 +93,7 @@ async function examine({ settings, places, epoch }: MergeOrder): Promise<MergePl
       if (seen.has(fs.realpathSync(other.snap))) continue;
       seen.add(fs.realpathSync(other.snap));
       if ((await findRunningServer(path.resolve(place), other)) !== null) {
-        throw new Error(`Cannot merge: a server runs on "${other.snap}"; stop it first`);
+        throw new Error(`Cannot merge: a server is using "${other.snap}"; stop it first`);
       }
       sources.push(await examineSource(other, options, progress));
     }
@@ -118,7 +118,7 @@ function directoriesAt(place: string): DataDirectories {
   }
   if (missing === found.snap) {
     const reason = `"${place}" has no snapshots or log files, and no "${missing}"`;
-    throw new Error(`Cannot merge: ${reason}. Leave it out`);
+    throw new Error(`Cannot merge: ${reason}. Omit this location`);
   }
   process.stderr.write(`"${missing}" does not exist; only the snapshots of "${place}" are used\n`);
   return { snap: found.snap, log: found.snap };

@@ -61,7 +61,7 @@ export async function claimData(configFile: string, settings: ServerSettings): P
   const { directories } = settings.edge;
   for (const directory of [directories.snap, directories.log]) {
     if (fs.existsSync(directory)) continue;
-    refuse(`"${directory}" does not exist. Run this on a member with data, or create it`);
+    refuse(`"${directory}" does not exist. Create it, or recover a member that has data`);
   }
   const running = await findRunningServer(configFile, directories);
   if (running !== null) {

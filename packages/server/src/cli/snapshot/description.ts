@@ -61,7 +61,8 @@ function describeDirectory(place: string, say: Say): void {
   say(columns([['zxid', 'written', 'size', 'snapshot'], ...rows], [2]));
   for (const { firstZxid, lastZxid, firstMs, lastMs } of runs) {
     const times = `from ${timeText(firstMs)} to ${timeText(lastMs)}`;
-    say(`Restores ${hex(firstZxid)} to ${hex(lastZxid)}, any moment ${times}`);
+    const zxids = `from ${hex(firstZxid)} to ${hex(lastZxid)}`;
+    say(`You can restore to any zxid ${zxids}, or to any time ${times}`);
   }
   if (runs.length === 0) say('Only the snapshots can be restored: no log follows them');
   if (damage.length > 0) throw new Error(['Damaged:', ...damage].join('\n  '));

@@ -55,7 +55,7 @@ export async function restore(
   const { state, timeMs, notes, damage } = stored;
   const when = timeMs === null ? '' : ` of ${timeText(timeMs)}`;
   say(`Read "${file}" up to its transaction ${hex(state.lastProcessedZxid)}${when}`);
-  for (const text of damage) say(`Warning: ${text}. The requested state does not depend on it`);
+  for (const text of damage) say(`Warning: ${text}. This does not affect the restored state`);
   for (const note of notes) say(note);
   if (isLive) await restoreOver(stored, root, to, flags, say);
   else {

@@ -144,7 +144,7 @@ class Schedule {
         throw new Error('the archive was moved or deleted');
       }
       if (isLast) return null;
-      if (outcome === 'astray') return 'the recorder has diverged from the ensemble';
+      if (outcome === 'astray') return 'the backup observer has diverged from the ensemble';
       if (outcome === 'recorded') this.#onRecorded(recording);
       else if (performance.now() - this.#recordedMs > flags.timeout * 1000) {
         throw new Error(`nothing was recorded for ${flags.timeout} s: ${recording.trouble}`);

@@ -217,7 +217,9 @@ export function statusTable(states: readonly MemberState[], evaluation: Evaluati
     ];
   });
   const silent = states.some(({ role, watchCount }) => role !== null && watchCount === null);
-  const hint = silent ? 'To fill in "-", set 4lw.commands.whitelist=srvr,mntr,hash\n' : '';
+  const hint = silent
+    ? 'To see the values shown as "-", set 4lw.commands.whitelist=srvr,mntr,hash\n'
+    : '';
   const said = [
     ...faults,
     ...warnings.map((what) => `Warning: ${what}`),

@@ -29,7 +29,7 @@ export class DryRun implements TreeTarget {
   }
 
   raiseCounter(path: string, count: number): Promise<void> {
-    return this.#tell(`raise by ${count} the counter of`, path);
+    return this.#tell(`add ${count} to the sequence counter of`, path);
   }
 
   end(): Promise<void> {

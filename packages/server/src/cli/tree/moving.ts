@@ -56,7 +56,7 @@ export async function move(
   const whole = withoutChild(withoutSystemZnode(from), MOVING_NAME, true);
   await refuseUnmovable(whole, progress);
   const own = [from, to].find(({ root }) => `${root}/`.startsWith(`/${SYSTEM_NAME}/`));
-  if (own) throw new Error(`Cannot move from or to "${own.root}": it belongs to the servers`);
+  if (own) throw new Error(`Cannot move from or to "${own.root}": it is a system znode`);
   await refuseNested(from, to, flags);
   await refuseMovingAncestor(from);
   await refuseMovingTarget(to);

@@ -1,9 +1,10 @@
 /**
- * Parses the location of a tree:
- *
- *   zk1:2181,zk2:2181/app    a subtree on servers; /app alone is on 127.0.0.1:2181
- *   backup.yaml:/app         a subtree in an export, a snapshot or a data directory
- *   ./backup.yaml            the whole tree in that file
+ * Parses a command-line argument that says where a tree of znodes is. Examples:
+ * - `zk1:2181,zk2:2181/app` means the subtree `/app` on those servers.
+ * - `/app` means the subtree `/app` on the server at 127.0.0.1:2181.
+ * - `backup.yaml:/app` means the subtree `/app` in the export file `backup.yaml`. You can also name
+ *   a snapshot or a data directory before the colon.
+ * - `./backup.yaml` means the whole tree in the file `backup.yaml`.
  */
 
 import fs from 'node:fs';

@@ -84,5 +84,5 @@ async function keepEarlier(directory: string, say: (line: string) => void): Prom
   makePrivateDirectory(earlier);
   fs.renameSync(work, path.join(earlier, WORK));
   for (const changed of [earlier, directory]) syncPath(changed);
-  say(`Moved the backup of an earlier release to "${earlier}". It stays until you delete it`);
+  say(`Moved the backup of an earlier release to "${earlier}". It is never deleted automatically`);
 }

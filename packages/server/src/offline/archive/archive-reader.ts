@@ -151,7 +151,7 @@ class RangeReplay {
     }
     if (damage === null && state.lastProcessedZxid === segment.lastZxid) return false;
     const reason = damage ?? `"${file}" does not hold the transactions that the manifest lists`;
-    const remedy = `It can be read up to --at ${hex(state.lastProcessedZxid)}`;
+    const remedy = `To read the intact part, add --at ${hex(state.lastProcessedZxid)}`;
     throw new Error(`Cannot use "${this.#archive}": ${reason}. ${remedy}`);
   }
 }

@@ -74,7 +74,7 @@ export function readManifest(archive: string): Range[] {
     throw new Error(`Cannot read "${file}": ${reason}`, { cause: error });
   }
   const { version = 0, sha256, ranges = [] } = found ?? {};
-  if (version > VERSION) throw new Error(`Cannot read "${file}": it needs a later release`);
+  if (version > VERSION) throw new Error(`Cannot read "${file}": upgrade Zabra to read it`);
   if (sha256 === checksumOf(ranges)) return ranges;
   throw new Error(`Cannot read "${file}": its checksum is wrong. ${remedy}`);
 }

@@ -73,7 +73,7 @@ export async function loadDirectory(place: string, wanted: Wanted): Promise<Stor
   const endZxid = named === undefined || wanted.moment !== null ? 0 : zxidFromHex(named);
   if (stored.state.lastProcessedZxid < endZxid && counterOf(endZxid) > 0) {
     const end = hex(stored.state.lastProcessedZxid);
-    throw new Error(`Cannot use "${place}": it ends at ${end}, before the zxid in its name`);
+    throw new Error(`Cannot use "${place}": its data ends at ${end}, before the zxid in its name`);
   }
   const { accepted, current } = withReader(directories, readEpochs);
   const newest = [survey.segments.at(-1), survey.snapshots[0]].map((one) =>
@@ -98,9 +98,9 @@ async function loadWithLog(
     if (doubt !== null) throw new Error(`Cannot reach that point in "${place}": ${doubt}`);
   } else if (newest !== undefined && newest.zxid > zxid && counterOf(newest.zxid) > 0) {
     const reason = `"${newest.name}" is damaged, and the log ends earlier, at ${hex(zxid)}`;
-    throw new Error(`Cannot use "${place}": ${reason}. To restore that, add --at ${hex(zxid)}`);
+    throw new Error(`Cannot use "${place}": ${reason}. To use that state, add --at ${hex(zxid)}`);
   } else if (withReader(directories, readWatermark) === null) {
-    notes.push(`Not checked: nothing in "${place}" shows whether the end of its log is missing`);
+    notes.push(`Not checked: "${place}" has no watermark file to show if its log is truncated`);
   }
   return { state, timeMs: cut?.timeMs ?? null, epoch: epochOf(zxid), notes, damage: [] };
 }
@@ -110,5 +110,5 @@ function whyUncertain(moment: Moment, zxid: number, cut: Cut | null, next: Cut |
   if ('zxid' in moment ? moment.zxid === zxid : moment.timeMs === cut?.timeMs) return null;
   if (cut === null) return `no log covers that point. The previous snapshot is at ${hex(zxid)}`;
   if (next !== null) return null;
-  return `its log ends at ${timeText(cut.timeMs)} with ${hex(zxid)}. Omit --at to restore that`;
+  return `its log ends at ${timeText(cut.timeMs)} with ${hex(zxid)}. Omit --at to use that state`;
 }

@@ -51,7 +51,7 @@ function unread(directory: string, snapshots: readonly CheckedSnapshot[]): strin
     .readdirSync(directory, { withFileTypes: true })
     .filter((entry) => !entry.isDirectory() && !known.has(entry.name))
     .filter(({ name }) => !SERVER_FILE.test(name))
-    .map(({ name }) => `Not checked: "${name}" is not a snapshot. It may be a damaged one`);
+    .map(({ name }) => `Not checked: "${name}" is not a snapshot. It may be a damaged snapshot`);
 }
 
 function whyNotNewest(

@@ -47,7 +47,9 @@ function* snapshotBytes(state: ReplicatedState): Generator<Uint8Array, void, voi
     name: `snapshot.${zxidToHex(state.lastProcessedZxid)}`,
   });
   for (let step = writer.step(SLICE_BYTES); step !== 'written'; step = writer.step(SLICE_BYTES)) {
-    if (step === 'failed') throw new Error('Cannot write the snapshot: the state has changed');
+    if (step === 'failed') {
+      throw new Error('Cannot write the snapshot: the data changed during the write');
+    }
     for (const request of requests.splice(0)) {
       if (request.kind === 'create') yield request.bytes.slice();
       else if (request.kind === 'write') for (const piece of request.pieces) yield piece.slice();

@@ -36,7 +36,7 @@ export class Recorder {
   constructor(members: EnsembleConfig, options: RecorderOptions) {
     const { id } = options;
     if (members.members.some(({ sid }) => sid === id)) {
-      throw new Error(`Cannot back up as server ${id}: it is a member. Choose another --id`);
+      throw new Error(`Cannot back up as server ${id}: a member has that ID. Choose another --id`);
     }
     const zooCfg = writeFiles(members, options, this.#login);
     // A server stops when the channel to its parent closes.

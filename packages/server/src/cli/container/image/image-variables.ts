@@ -107,6 +107,6 @@ export class ImageVariables {
     if (!/[\r\n]/.test(value.trim())) return value.trim();
     // In a compose file, ZOO_SERVERS may span several lines.
     if (!name.includes('PASSWORD')) return value.trim().split(/\s+/).join(' ');
-    throw refusal(`Cannot use ${name}: it has several lines`);
+    throw refusal(`Cannot use ${name}: its value has more than one line`);
   }
 }

@@ -54,7 +54,7 @@ export function k8sCommand(): Command {
     .action(async (flags: BackupFlags) => (await import('./change-main.ts')).runBackup(flags));
   program
     .command('status <servers>')
-    .description('Run zabra status, and check that each named pod is a member')
+    .description('Run zabra status, and check that every pod listed in <servers> is a member')
     .action(async (servers: string) => (await import('./pod-status.ts')).runPodStatus(servers));
   return withExamples(program, EXAMPLES);
 }
@@ -80,10 +80,10 @@ function addMembershipCommands(program: Command): void {
     .requiredOption('--replicas <count>', 'New number of pods', count)
     .requiredOption('--set <name>', 'Name of the StatefulSet')
     .requiredOption('--domain <name>', 'Domain of the pods: SERVICE.NAMESPACE.svc.cluster.local')
-    .option('--shrink-only', 'Only remove voters; use it before the StatefulSet changes')
+    .option('--shrink-only', 'Remove voters but add none; use before changing the StatefulSet')
     .option('--former-replicas <count>', 'Number of pods before the change', count, 0)
     .option('--members-file <file>', 'Read --former-replicas from this file, if it exists', '')
-    .option('--secure-port <port>', 'TLS client port, used with --client-port 0', count, 2281)
+    .option('--secure-port <port>', 'TLS client port to use if --client-port is 0', count, 2281)
     .option('--timeout <duration>', 'Time limit, such as 120 (seconds) or 30m', parseSeconds, 120)
     .action(async (flags: ScaleFlags) => (await import('./change-main.ts')).runScale(flags));
 }

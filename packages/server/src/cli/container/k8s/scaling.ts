@@ -41,7 +41,7 @@ export function hostOfPod(
 export async function scale(cluster: Cluster, options: ScaleOptions): Promise<void> {
   const { deadline, replicas, say } = options;
   if (replicas === 0)
-    throw new Error('Cannot scale to 0 voters. Stop the pods without this command');
+    throw new Error('Cannot scale to 0 voters. To stop all pods, scale the StatefulSet directly');
   for (;;) {
     try {
       say(await attempt(cluster, options));
