@@ -147,7 +147,7 @@ function claimFirst(zk: ZooKeeperClient, path: string, options: AclOptions): Pro
 async function prepare(zk: ZooKeeperClient, path: string, options: AclOptions): Promise<void> {
   const list = await steady(zk, () => zk.getChildren(path).catch(nullIfMissing), options.signal);
   if (list?.children.some(isItem) === true) {
-    throw refusal('BADARGUMENTS', 'claim from', path, 'its items were added by put. Use take');
+    throw refusal('BADARGUMENTS', 'claim from', path, 'its items were added by put(). Use take()');
   }
   for (const name of [ENTRIES, TAKEN]) await ensureParent(zk, childPath(path, name), options);
 }

@@ -29,7 +29,7 @@ export interface Hold extends Returnable {
 
 /** Clocks and timers are inexact, so a session counts as expired a tenth of its timeout early. */
 const MARGIN = 0.1;
-const SILENT = 'no server has answered for so long that the session may be over';
+const SILENT = 'the session may have expired, because no server has answered in time';
 
 /**
  * Calls `listener`, possibly immediately, when the session may have expired. Returns a function

@@ -37,7 +37,7 @@ export interface CommonOptions {
 /** Returns the options that all recipes have. @throws BADARGUMENTS */
 export function checkOptions(recipe: string, options: CommonOptions): CommonOptions {
   if (options instanceof AbortSignal) {
-    throw misuse(recipe, 'the options are an AbortSignal, use { signal }');
+    throw misuse(recipe, 'the options are an AbortSignal; pass it as { signal }');
   }
   for (const [field, value] of Object.entries(options)) {
     for (const [name, hasEffect] of Object.entries(EFFECTIVE)) {

@@ -20,7 +20,7 @@ import { type Created, createOnce, nullIfOver, type ZnodeSpec } from './znode-cr
 const ownersOf = perClient<OwnedZnode>();
 
 export const DELETED = 'its znode was deleted';
-export const REPLACED = 'a later call of this client has replaced it';
+export const REPLACED = 'a later call on the same client has replaced it';
 
 /** Called again for each attempt. */
 type Ops = () => Promise<readonly MultiOp[]>;

@@ -120,6 +120,6 @@ async function agreeOnLeases({ zk, path, leases, options }: Semaphore): Promise<
   const text = Buffer.from(found?.data ?? []).toString();
   if (text === '') await zk.setData(path, String(leases)).catch(nullIfMissing);
   else if (Number(text) !== leases && !Number.isNaN(Number(text))) {
-    throw refusal('BADARGUMENTS', `take one of ${leases} leases of`, path, `it has ${text}`);
+    throw refusal('BADARGUMENTS', `take one of ${leases} leases of`, path, `its limit is ${text}`);
   }
 }

@@ -2,11 +2,11 @@
  * Implements the client side of SASL DIGEST-MD5 (RFC 2831), in which both sides prove that they
  * know the password. DigestLogin holds the credentials and creates one exchange per connection:
  *
- *   client  (empty token)
- *   server  realm="...",nonce="...",charset=utf-8,algorithm=md5-sess
- *   client  charset=utf-8,username="...",realm="...",nonce="...",nc=00000001,cnonce="...",
- *           digest-uri="...",response=...,qop=auth
- *   server  rspauth=...
+ *   client sends  an empty token
+ *   server sends  realm="...",nonce="...",charset=utf-8,algorithm=md5-sess
+ *   client sends  charset=utf-8,username="...",realm="...",nonce="...",nc=00000001,cnonce="...",
+ *                 digest-uri="...",response=...,qop=auth
+ *   server sends  rspauth=...
  *
  * The password is in a private field, so that inspecting the object does not reveal it.
  */

@@ -2,12 +2,13 @@
  * Defines the records that ClickHouse Keeper added to the client protocol. Also defines the feature
  * bits with which a server advertises its extensions (ClickHouse's `ZooKeeperCommon` and
  * `KeeperFeatureFlags`). checkNotExists uses the same records as check. createIfNotExists uses the
- * same records as create.
+ * same records as create. The other operations have these fields:
  *
- *   filteredList                  request  path, watch, byte list type
+ *   filteredList                  request  path, watch, list type (a byte)
  *                                 reply    names, Stat
- *   removeRecursive               request  path, int max znodes
- *   filteredListWithStatsAndData  request  path, watch, byte list type, with stat, with data
+ *   removeRecursive               request  path, maximum number of znodes (an int)
+ *   filteredListWithStatsAndData  request  path, watch, list type, two flags that request the
+ *                                          Stat and the data of each child
  *                                 reply    names, Stat, vector of Stat, vector of data
  *
  * The vectors of Stat and of data are in the same order as the names. A vector is empty if the

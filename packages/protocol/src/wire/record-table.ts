@@ -5,10 +5,11 @@
  * writers against this table. The interop tests check the table against Apache's classes.
  * docs/protocol.md is generated from the table.
  *
- *   boolean   1 byte             buffer, ustring   int length, bytes; length -1 is null
- *   byte      1 byte             vector<T>         int count, elements; count -1 is null
- *   int       4 bytes            a record's name   its fields
- *   long      8 bytes
+ * The types are encoded as follows:
+ * - A boolean or a byte takes 1 byte, an int takes 4 bytes, and a long takes 8 bytes.
+ * - A buffer or a ustring is an int length followed by the bytes. A length of -1 means null.
+ * - A vector<T> is an int count followed by the elements. A count of -1 means null.
+ * - A nested record is encoded as the sequence of its fields.
  */
 
 const PATH = 'ustring path';

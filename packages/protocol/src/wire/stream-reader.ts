@@ -23,7 +23,7 @@ export abstract class StreamReader {
   }
 
   push(buffer: Uint8Array, start: number, end: number): void {
-    assert(!this.#delivering, 'Cannot push into a reader from its own sink');
+    assert(!this.#delivering, 'Cannot push into a reader while its sink callback is running');
     if (this.#failed) return;
     let position = start;
     if (!this.#paused) {

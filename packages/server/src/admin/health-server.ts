@@ -125,8 +125,8 @@ function reasonOf(status: PeerStatus): string {
   if (damage !== null) return `The data is damaged and is waiting for repair. ${damage}`;
   if (divergence !== null && !serving) return `The data may have diverged. ${divergence}`;
   if (role === 'looking') return ['No leader is known', ...unreachable.map(asReason)].join('. ');
-  if (serving) return `No contact with the leader for two ticks: ${role}, ${phase}`;
-  return `Not in sync with the leader yet: ${role}, ${phase}`;
+  if (serving) return `No contact with the leader for two ticks: role ${role}, phase ${phase}`;
+  return `Not in sync with the leader yet: role ${role}, phase ${phase}`;
 }
 
 function asReason(unreachable: string): string {

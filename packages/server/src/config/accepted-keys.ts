@@ -180,7 +180,7 @@ function readRow(line: string): AcceptedKey {
     .map((cell) => cell.trim());
   const [effect = '', trigger = ''] = effectAndTrigger.split(' ');
   const rule = RULES[code as RuleCode];
-  if (rule === undefined) throw new Error(`No rule ${code} for ${name}`);
+  if (rule === undefined) throw new Error(`The key ${name} has the unknown parsing rule ${code}`);
   const isPropertyOnly = property === '.';
   return {
     key: isPropertyOnly ? null : name,

@@ -27,7 +27,7 @@ export function hiddenAuditWarning({ loggers, threshold, forcedLevel }: LogPlan)
     break;
   }
   if (forcedLevel !== null && ownFiles.length === 0) {
-    const remedy = `Set it to info, or give "${logger}" a file of its own`;
+    const remedy = `Set it to info, or give "${logger}" its own log file`;
     return forcedLevel > Level.INFO ? warning('zabra.logLevel', remedy) : null;
   }
   if (Math.max(effectiveLevel(loggers, logger, Level.ALL), threshold) > Level.INFO) {
@@ -39,7 +39,7 @@ export function hiddenAuditWarning({ loggers, threshold, forcedLevel }: LogPlan)
     return `${PREFIX} ${cause}, so no change is logged. Give it an appender`;
   }
   if (outputs.length === 0 || outputs.some((one) => one.threshold <= Level.INFO)) return null;
-  return warning(`the threshold of the appenders of "${logger}"`, 'Lower one threshold to INFO');
+  return warning(`the threshold of the appenders of "${logger}"`, 'Lower at least one to INFO');
 }
 
 function outputsOf(appender: AppenderPlan | null): Output[] {

@@ -5,7 +5,7 @@
  *
  *   TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256   ECDHE-RSA-AES128-GCM-SHA256
  *   TLS_RSA_WITH_AES_256_CBC_SHA            AES256-SHA
- *   TLS_AES_128_GCM_SHA256                  the same in both: a suite of TLS 1.3
+ *   TLS_AES_128_GCM_SHA256                  (TLS 1.3 suites keep their names)
  */
 
 import { createSecureContext, getCiphers } from 'node:tls';

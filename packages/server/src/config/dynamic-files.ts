@@ -3,9 +3,9 @@
  * configuration (storage-and-config.md 12.6). Zabra and Apache's server can read each other's
  * files.
  *
- *   zoo.cfg.dynamic.<hex version>  the committed configuration, without a version line
- *   zoo.cfg.dynamic.next           a proposed, uncommitted configuration, with a version line
- *   zoo.cfg.bak                    zoo.cfg before the server first changed it
+ *   zoo.cfg.dynamic.<hex version>  holds the committed configuration, without a version line
+ *   zoo.cfg.dynamic.next           holds a proposed configuration, with a version line
+ *   zoo.cfg.bak                    holds zoo.cfg as it was before the server first changed it
  *
  * The server also edits zoo.cfg: it replaces the `server.N` lines with the name of the committed
  * configuration file. Unlike Apache's server, this server does not reorder zoo.cfg or drop

@@ -119,7 +119,7 @@ function dynamicEntries(values: ConfigValues): DynamicEntries {
   if (file === '') return { entries: inline, lines: values.lines, version: 0 };
   const first = inline[0];
   if (first !== undefined) {
-    throw new ConfigError(`Cannot use "${first[0]}" here: it belongs in dynamicConfigFile`);
+    throw new ConfigError(`Cannot use "${first[0]}" in this file: it belongs in dynamicConfigFile`);
   }
   const what = `Cannot read dynamicConfigFile "${path.resolve(file)}"`;
   const read = () => readProperties(readPropertiesText(file));
@@ -135,7 +135,7 @@ function dynamicEntries(values: ConfigValues): DynamicEntries {
   if (!lines.some(([name]) => name.startsWith('server.'))) {
     throw new ConfigError(
       `Cannot use dynamicConfigFile "${file}": it has no server line, so this member would run ` +
-        'standalone, apart from its ensemble. Add the server list to the file. If this server ' +
+        'standalone, outside its ensemble. Add the server list to the file. If this server ' +
         'is meant to be standalone, remove dynamicConfigFile from zoo.cfg',
     );
   }

@@ -4,7 +4,7 @@
  *
  *   file     = *( name "{" *module "}" ";" )
  *   module   = class flag *( name "=" value ) ";"
- *   flag     = "required" | "requisite" | "sufficient" | "optional", in any case
+ *   flag     = "required" | "requisite" | "sufficient" | "optional" (case-insensitive)
  *   name, class, value = word | '"' characters with escapes '"'
  *
  * `${name}` in a value expands to a system property. An error message gives the line number. It

@@ -87,7 +87,7 @@ export class LogbackAppenders {
     element.allow('discardingthreshold', /^0$/);
     element.allow('includecallerdata', /^true$/i);
     for (const surplus of element.children('appender-ref').slice(1)) {
-      surplus.warn('logback uses only the first appender of an AsyncAppender; all are used here');
+      surplus.warn('logback uses only the first appender of an AsyncAppender; Zabra uses all');
     }
     const targets = this.referredToBy(element).filter((target) => target !== null);
     if (targets.length > 0) return { filters: this.#filters(element), targets };

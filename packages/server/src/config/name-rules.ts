@@ -46,7 +46,7 @@ function ruleOf(parts: Readonly<Record<string, string | undefined>>): NameRule {
     if (values.length - 1 !== Number(count)) return null;
     const name = format.replaceAll(/\$(\d*)/g, (reference, index: string) => {
       const value = index === '' ? undefined : values[Number(index)];
-      if (value === undefined) throw new Error(`"${reference}" in "${format}" is out of range`);
+      if (value === undefined) throw new Error(`"${reference}" in "${format}" names no component`);
       return value;
     });
     if (filter?.matches(name) === false) return null;

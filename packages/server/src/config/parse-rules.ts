@@ -11,9 +11,9 @@
  *   !     specific words or formats                 startup fails
  *   i     a decimal, hexadecimal or octal number    the default is used
  *   w     a number within a range                   the default is used
- *   b     true or false, in any case                false is used
+ *   b     true or false (case-insensitive)          false is used
  *   y     yes or no                                 the default is used
- *   -     any text
+ *   -     any text                                  (no value is invalid)
  */
 
 import { ConfigError, EXIT_INVALID_CONFIG, EXIT_UNEXPECTED } from './config-error.ts';

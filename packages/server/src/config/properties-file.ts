@@ -5,7 +5,9 @@
  * more than once, the last value is used.
  *
  *   logical line = blanks key blanks [ '=' | ':' ] blanks value
- *   escape       = '\' ( 't' | 'n' | 'r' | 'f' | 'u' 4 hex digits | any other character, itself )
+ *   escape       = '\' ( 't' | 'n' | 'r' | 'f' | 'u' 4 hex digits | any other character )
+ *
+ * If any other character follows a backslash, the parser drops the backslash.
  *
  * Keys and values are trimmed, as in ZooKeeper. A malformed `\u` escape causes an exception. The
  * parser skips the byte-order mark that Windows editors add. In contrast, Java reads the mark as

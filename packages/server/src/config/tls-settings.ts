@@ -283,7 +283,7 @@ export function tlsProtocol(
     return { minVersion, maxVersion, ciphers };
   }
   if (minVersion === 'TLSv1.2') return { minVersion, maxVersion: 'TLSv1.2', ciphers };
-  values.warn(`Ignoring ${prefix}ciphersuites: only TLS 1.3 is on, and no suite supports it`);
+  values.warn(`Ignoring ${prefix}ciphersuites: it lists no suite for TLS 1.3, which is required`);
   return { minVersion, maxVersion, ciphers };
 }
 
@@ -320,7 +320,7 @@ function cipherNames(values: ConfigValues, prefix: TlsPrefix): string[] {
     if (!hasOthers || !JAVA_ONLY_SUITE.test(suite)) {
       throw new ConfigError(`Cannot use ${what}: there is no such suite`);
     }
-    values.warn(`Ignoring ${what}: OpenSSL does not have it`);
+    values.warn(`Ignoring ${what}: OpenSSL does not support it`);
     return [];
   });
 }

@@ -113,7 +113,7 @@ function checkTogether(values: ConfigValues): Identity {
     values.warn('clientPort is not set: no client can connect');
   }
   if (ensemble !== null && values.get('zabra.alone')) {
-    values.warn('Ignoring "zabra.alone=true" because there are other members: remove it');
+    values.warn('Ignoring "zabra.alone=true" because there are other members: remove this setting');
   }
   if (ensemble !== null) checkMember(values, myid, own !== null);
   if (configFile !== null) checkWritable(configFile);

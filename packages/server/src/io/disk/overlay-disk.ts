@@ -158,7 +158,7 @@ export class OverlayDisk implements DiskReader {
     const old = Math.max(0, this.sizeBytes(directory, name));
     const end = pieces.reduce((sum, piece) => sum + piece.length, position);
     const bytes = new Uint8Array(Math.max(old, end, growToBytes));
-    assert(bytes.length <= WRITTEN_BYTES_MAX, `Cannot dry-run a write to "${name}": too large`);
+    assert(bytes.length <= WRITTEN_BYTES_MAX, `The file "${name}" is too large for a dry run`);
     if (old > 0) this.read(directory, name, 0, bytes, 0, old);
     let at = position;
     for (const piece of pieces) {

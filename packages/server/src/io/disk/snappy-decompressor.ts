@@ -66,7 +66,7 @@ export class SnappyDecompressor implements Decompressor {
     if (start > input.length) return false;
     const length = new DataView(input.buffer).getInt32(this.#position);
     if (length <= 0 || length > BLOCK_BYTES_MAX) {
-      this.error = `a chunk has a length of ${length}`;
+      this.error = `a snappy chunk has the invalid length ${length}`;
       return false;
     }
     if (start + length > input.length) return false;
@@ -85,7 +85,7 @@ export class SnappyDecompressor implements Decompressor {
   #takeHeader(): boolean {
     if (this.#input.length < STREAM_HEADER_BYTES) return false;
     if (SNAPPY_START.some((byte, index) => this.#input[index] !== byte)) {
-      this.error = 'the file does not start as a snappy stream';
+      this.error = 'the file does not start with a snappy header';
       return false;
     }
     this.#position = STREAM_HEADER_BYTES;
@@ -101,5 +101,5 @@ function plainBytesOf(block: Uint8Array): number {
     length += (byte & 0x7f) * 128 ** index;
     if (byte < 0x80 && length <= BLOCK_BYTES_MAX) return length;
   }
-  throw new Error('its length is too large');
+  throw new Error('its uncompressed length is too large');
 }

@@ -175,7 +175,7 @@ class AcceptedVisit implements Exchange {
   async step(token: Buffer): Promise<Word> {
     const { context } = this;
     // Without credentials the library would accept any key of the system's keytab.
-    if (this.#credentials === null) throw new Error('this port has no Kerberos login');
+    if (this.#credentials === null) throw new Error('Kerberos is not configured for this port');
     if (this.#state === 'context') {
       const { isDone, answer, client } = await this.#api.accept(context, this.#credentials, token);
       if (!isDone) return { token: answer, userName: null };
@@ -192,8 +192,10 @@ class AcceptedVisit implements Exchange {
       return { token: await this.#api.wrap(context, NO_LAYER), userName: null };
     }
     const choice = token.length === 0 ? NOTHING : await this.#api.unwrap(context, token);
-    if (choice.length < NO_LAYER.length) throw new Error('its last token is truncated');
-    if (choice[0] !== NO_LAYER[0]) throw new Error('it needs a security layer');
+    if (choice.length < NO_LAYER.length) throw new Error("the peer's last token is truncated");
+    if (choice[0] !== NO_LAYER[0]) {
+      throw new Error('the peer requires an unsupported security layer');
+    }
     // A client is always its own principal, whatever authorization id it asks for.
     const asked = choice.subarray(NO_LAYER.length).toString();
     if (this.#isMember && asked !== '' && asked !== this.#userName) {
@@ -233,7 +235,9 @@ export class DialedVisit implements Exchange {
   async step(token: Buffer): Promise<Word> {
     if (!this.#isEstablished) return { token: await this.#initiate(token), userName: null };
     const offer = await this.#api.unwrap(this.context, token);
-    if (((offer[0] ?? 0) & (NO_LAYER[0] ?? 0)) === 0) throw new Error('it needs a security layer');
+    if (((offer[0] ?? 0) & (NO_LAYER[0] ?? 0)) === 0) {
+      throw new Error('the peer requires an unsupported security layer');
+    }
     return { token: await this.#api.wrap(this.context, NO_LAYER), userName: this.#target };
   }
 

@@ -2,8 +2,10 @@
  * HolderMark records which process uses a data directory. The record is the name of the only file
  * in the directory `zabra.holder`, and has one of two forms:
  *
- *   free
- *   1~<beat>~<token>~<place>~<socket>~<home>~<process id>~<host>      see `Holder`
+ *   free                                                          No process uses the directory.
+ *   1~<beat>~<token>~<place>~<socket>~<home>~<process id>~<host>  The named process uses it.
+ *
+ * `beat` counts the heartbeats. The interface `Holder` describes the other fields.
  *
  * A process acquires, renews or releases the directory by renaming that file. If several processes
  * rename the file at once, only one rename succeeds. This holds even on a network file system,

@@ -125,7 +125,7 @@ export class RollingFile {
       else if (this.#dated !== null) this.#rollDated(rolling, this.#dated, nowMs);
     } catch (error) {
       this.#retryMs = nowMs + RETRY_MS;
-      this.#report(`Cannot roll the log file "${this.path}"`, error, 'It keeps growing');
+      this.#report(`Cannot roll the log file "${this.path}"`, error, 'The file keeps growing');
     }
     if (this.#activePath() !== this.path) {
       this.#active.close();
@@ -169,7 +169,7 @@ export class RollingFile {
       else this.#compressLater(isInPlace ? stem : freeName(stem, ''), target);
       if (target !== stem + compression) {
         const taken = `The log archive "${stem}${compression}" already exists`;
-        this.#surroundings.divert(`${taken}; the new one is "${target}"\n`);
+        this.#surroundings.divert(`${taken}; the new archive is named "${target}"\n`);
       }
     }
     dated.onArchived(this.#periodMs);
@@ -183,7 +183,7 @@ export class RollingFile {
     if (plain !== this.path) move(this.path, plain);
     const { onProgress } = this.#surroundings;
     this.#background = compressFile(plain, target, onProgress).catch((error: unknown) => {
-      const consequence = 'It stays as it is and does not expire: compress or delete it by hand';
+      const consequence = 'The archive will not expire: compress or delete it by hand';
       this.#report(`Cannot compress the log archive "${plain}"`, error, consequence);
     });
   }

@@ -2,9 +2,9 @@
  * Formats the subject of a certificate as Java does (`X500Principal.getName`, RFC 2253), because
  * ACLs of scheme `x509` compare subjects as text:
  *
- *   name   = rdn *( "," rdn )          in reverse of the order in the certificate
- *   rdn    = pair *( "+" pair )        in the order of the certificate
- *   pair   = keyword "=" text          for the nine keywords and the string types below
+ *   name   = rdn *( "," rdn )          The RDNs are in the reverse of the certificate's order.
+ *   rdn    = pair *( "+" pair )        The pairs are in the certificate's order.
+ *   pair   = keyword "=" text          Used for the keywords and string types listed below.
  *          | ( keyword | oid ) "=#" hex of the DER value
  *
  * A backslash escapes each of `, + = < > # ; " \` anywhere in a text, and escapes blanks and

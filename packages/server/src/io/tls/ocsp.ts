@@ -68,7 +68,7 @@ export function ocspStatus(bytes: Buffer, link: Link): Status {
 
 function basicResponse(response: Der): Der {
   const [status] = response.at(0).content(Tag.ENUMERATED);
-  if (status !== 0) throw new Error(`the responder returned the error ${status}`);
+  if (status !== 0) throw new Error(`the responder returned the error status ${status}`);
   const typed = response.at(1).at(0);
   if (typed.at(0).oid() !== BASIC_RESPONSE) throw new Error('it is not a basic OCSP response');
   return Der.parse(typed.at(1).content(Tag.OCTET_STRING));

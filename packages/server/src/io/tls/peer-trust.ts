@@ -63,7 +63,7 @@ export class PeerTrust {
       if (objection !== null) onChainRefused(chain);
       if (socket.destroyed) {
         if (objection !== null)
-          this.#warn(`Would have refused a peer that has already disconnected: ${objection}`);
+          this.#warn(`A peer disconnected before its certificate was refused: ${objection}`);
         return;
       }
       socket.off('error', onError);

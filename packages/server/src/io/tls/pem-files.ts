@@ -87,7 +87,7 @@ export class PemFiles {
     const ambiguous = sharedNames(anchors).map(
       (name) =>
         `"${trustFile}" (${prefix}trustStore.location) has several CAs named ${name}. Only one ` +
-        'of them validates certificates without an authority key identifier',
+        'of them is used for certificates that lack an authority key identifier',
     );
     return [this.#damage(context) ?? [], ambiguous, stale.length > 0 ? ignored : []].flat();
   }
