@@ -121,7 +121,7 @@ describe('zabra k8s', { concurrency: 1 }, () => {
       await reader.close();
       const taken = await k8s(ensemble, 'backup', ...wish, '--id', '1');
       assert.equal(taken.code, 1);
-      assert.match(taken.text, /Cannot back up as server 1: it is a member/);
+      assert.match(taken.text, /Cannot back up as server 1: a member has that ID/);
       assert.equal(readdirSync(to).length, 1);
 
       const program = join(ROOT, 'packages/server/dist/bin/zabra.js');
