@@ -136,7 +136,7 @@ describe('HealthServer', () => {
       String((await read(SILENT))['reason']),
       /No contact with the leader for two ticks/,
     );
-    assert.match(String((await read(SYNCING))['reason']), /follower, synchronization/);
+    assert.match(String((await read(SYNCING))['reason']), /role follower, phase synchronization/);
   });
 
   it('lists unreachable members in /quorum', async () => {

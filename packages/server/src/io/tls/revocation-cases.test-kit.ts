@@ -230,7 +230,7 @@ export const OCSP_CASES: readonly RevocationCase[] = [
   direct('no revocation source', /and no OCSP responder/, {}),
   direct('responder not found', /404/, { ocsp: MISSING }),
   direct('a web page in place of the response', /OCSP response from/, { ocsp: GARBAGE }),
-  direct('tryLater', /error 3/, { ocsp: () => der(0x30, der(0x0a, Buffer.from([3]))) }),
+  direct('tryLater', /error status 3/, { ocsp: () => der(0x30, der(0x0a, Buffer.from([3]))) }),
   direct('good, expired 30 days ago', /expired on/, { ocsp: ocsp({ days: [-40, -30] }) }),
   direct('good, from the future', /not valid before/, { ocsp: ocsp({ days: [1, 7] }) }),
   direct('good, fresh, without nextUpdate', null, { ocsp: ocsp({ days: [0] }) }),
