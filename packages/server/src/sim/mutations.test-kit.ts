@@ -105,7 +105,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: `if (before === after)
             return true;`,
     replace: 'if (before <= after) return true;',
-    property: /^A server finds the digests|^An epoch has one history/,
+    property: /^Each server computes the same digests|^An epoch has one history/,
     seeds: SEEDS_QUICK,
     firstSeed: 13,
   },
@@ -166,7 +166,8 @@ export const MUTATIONS: readonly Mutation[] = [
     file: 'log/continuity.js',
     find: 'const isLinked = link === ZXID_NONE ||',
     replace: 'const isLinked = true ||',
-    property: /^A server finds the digests|^An epoch has one history|^Servers at one zxid/,
+    property:
+      /^Each server computes the same digests|^An epoch has one history|^Servers at one zxid/,
     seeds: SEEDS_QUICK,
     firstSeed: 133,
     hasDamage: true,
