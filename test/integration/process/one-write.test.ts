@@ -87,6 +87,7 @@ const METERS: ReadonlySet<string> = new Set([
   'peer/clients/write-window',
   'ops/acl-fix-up',
   'ops/bulk-work',
+  'ops/permission',
   'peer/clients/admission',
   'peer/clients/fair-shares',
   'peer/clients/reading',
