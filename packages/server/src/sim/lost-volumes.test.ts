@@ -1,10 +1,11 @@
 /**
- * Servers restart with an empty volume, one after another. If such a server cannot vote (ADR 11),
- * no committed data is lost and no epoch has two leaders.
+ * Servers restart with empty volumes. If such a server cannot vote (ADR 11), no committed data is
+ * lost and no epoch has two leaders. A majority of them never replaces a survivor's data (ADR 25).
  */
 
 import assert from 'node:assert/strict';
-import { it } from 'node:test';
+import { describe, it } from 'node:test';
+import { Drill } from './drill.test-kit.ts';
 import { QUIET_PLAN } from './quiet-plan.test-kit.ts';
 import { simulate } from './simulation.ts';
 import type { Plan } from './world/plan.ts';
@@ -28,4 +29,58 @@ it('an ensemble that loses its volumes one at a time loses no data, in 12 seeds'
     assert.equal(simulate(seed, { onLine }, PLAN).failure, null, `seed ${seed}`);
   }
   assert.ok(losses >= LOSSES_MIN, `${losses} volumes were lost`);
+});
+
+/** Server 1 has data. It starts `delayMs` after two empty servers, whose disks are slow. */
+function startAfterEmptyOnes(drill: Drill, delayMs: number): void {
+  drill.wipe(2);
+  drill.wipe(3);
+  for (const sid of [2, 3]) drill.setSyncTime(sid, 30);
+  drill.start(2, 3);
+  drill.run(delayMs);
+  drill.start(1);
+  drill.run(5000);
+}
+
+function withData(start: (drill: Drill) => void): Drill {
+  const drill = new Drill();
+  drill.dismissCheckers();
+  start(drill);
+  drill.settle();
+  assert.ok(drill.write(1, 1, '/kept'));
+  drill.run(100);
+  drill.server(1).kill();
+  return drill;
+}
+
+describe('a member with data keeps it at each stage of an election among empty ones', () => {
+  const delaysMs = Array.from({ length: 20 }, (_, index) => index * 25);
+
+  it('and refuses to lead if they have lost their volumes', () => {
+    for (const delayMs of delaysMs) {
+      const drill = withData((fresh) => fresh.start());
+      startAfterEmptyOnes(drill, delayMs);
+      assert.ok(drill.hasSaid(1, 'Cannot lead: most of the members'), `after ${delayMs} ms`);
+      assert.equal(drill.leader(), -1);
+    }
+  });
+
+  it('and serves it if it was a standalone server', () => {
+    for (const delayMs of delaysMs) {
+      const drill = withData((fresh) => fresh.startAlone(1));
+      startAfterEmptyOnes(drill, delayMs);
+      drill.settle();
+      assert.equal(drill.read(3, '/kept-0'), 'x', `after ${delayMs} ms`);
+    }
+  });
+
+  it('and serves it if it was restored from a backup', () => {
+    for (const delayMs of delaysMs) {
+      const drill = withData((fresh) => fresh.start());
+      drill.leaveAsBackup(1);
+      startAfterEmptyOnes(drill, delayMs);
+      drill.settle();
+      assert.equal(drill.read(3, '/kept-0'), 'x', `after ${delayMs} ms`);
+    }
+  });
 });

@@ -162,23 +162,26 @@ export class Campaign implements ElectionHost, MeshHost {
     this.#isAwaitingListener = true;
   }
 
-  /** A member with a different history, while ours has no client writes; or SID_NONE. */
-  get #stranger(): number {
+  /** A member with data from another history than ours, `id`, if ours has no client writes. */
+  #strangerTo(id: number): number {
     const { state, disk } = this.#parts.server;
     const { lastProcessedZxid } = state;
     if (disk.damage !== null) return SID_NONE;
-    const stranger = this.histories.strangerTo(disk.origin.id, lastProcessedZxid);
+    const stranger = this.histories.strangerTo(id, lastProcessedZxid);
     const isMember = stranger !== SID_NONE && this.memberSids.includes(stranger);
     return isMember && state.database.tree.writtenSince(lastProcessedZxid) === 0
       ? stranger
       : SID_NONE;
   }
 
-  /** On a leader: a member with data for which this server must step down, or SID_NONE. */
-  takeStranger(): number {
+  /**
+   * On the leader of history `id`: a member with data for which this server must step down, or
+   * SID_NONE. During discovery, `id` may not be on disk yet.
+   */
+  takeStranger(id: number): number {
     if (!this.#hasStrangerToCheck || this.#parts.server.state.pendingCount > 0) return SID_NONE;
     this.#hasStrangerToCheck = false;
-    return this.#stranger;
+    return this.#strangerTo(id);
   }
 
   /** A reconfiguration has named the leader, so there is no election. */
@@ -293,7 +296,7 @@ export class Campaign implements ElectionHost, MeshHost {
   #onData(): void {
     this.#hasStrangerToCheck = true;
     if (!this.#election.looking || this.isYielding) return;
-    if (this.#stranger !== SID_NONE) this.#startOver();
+    if (this.#strangerTo(this.#parts.server.disk.origin.id) !== SID_NONE) this.#startOver();
   }
 
   #countable(heard: HeardVote): readonly HeardVote[] {
@@ -327,7 +330,7 @@ export class Campaign implements ElectionHost, MeshHost {
     // A configuration that was adopted in this election may have moved the port.
     if (quorumListener.failure === null) quorumListener.open();
     this.#mayLead = quorumListener.isOpen && this.#candidacy.mayLead;
-    const stranger = this.#stranger;
+    const stranger = this.#strangerTo(disk.origin.id);
     this.isYielding = stranger !== SID_NONE;
     if (this.isYielding) {
       this.log(

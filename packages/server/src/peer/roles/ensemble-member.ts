@@ -238,9 +238,12 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     if (this.#parts.clients.kept.keptMs() > HAND_OVER_MS_MAX) this.#giveUpHandOver();
   }
 
-  /** Steps down if empty servers elected this one and a member with data has appeared. */
-  #makeWay({ leader }: Leading): void {
-    const stranger = leader.established ? this.campaign.takeStranger() : SID_NONE;
+  /**
+   * Steps down if empty servers elected this one and a member with data has appeared. This cannot
+   * wait until the epoch is established: that member would receive an empty snapshot meanwhile.
+   */
+  #makeWay({ historyId }: Leading): void {
+    const stranger = this.campaign.takeStranger(historyId);
     if (stranger === SID_NONE) return;
     this.#leave(`server ${stranger} has data, and this server has no client writes`);
   }
