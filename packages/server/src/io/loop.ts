@@ -222,6 +222,7 @@ export class Loop implements NetworkEvents {
     for (const step of ready.sasl) this.#parts.sasl?.submit(step);
     for (const dial of ready.dials) this.#network.dial(dial);
     for (const listen of ready.listens) this.#network.listen(listen);
+    for (const host of ready.lookups) this.#network.lookUp(host);
     // Heartbeats and commits do not wait for the replies of thousands of clients.
     this.#flush('link');
     this.#flush('client');

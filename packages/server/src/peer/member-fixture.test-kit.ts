@@ -55,6 +55,8 @@ export class MemberFixture implements ClientHost, BoothHost {
   nowMs: number = START_MS;
   /** What was asked to be kept beside zoo.cfg, oldest first. */
   readonly configs: StoreConfig[] = [];
+  /** Host names that the server asked to resolve in advance. */
+  readonly lookups = new Set<string>();
   /** Election addresses, `host:port`, at which nobody answers. */
   readonly deserted = new Set<string>();
   /** While true none of that is ever done. */
@@ -188,6 +190,7 @@ export class MemberFixture implements ClientHost, BoothHost {
     this.configs.push(...ready.configs);
     for (const dial of ready.dials) this.#dial(dial);
     for (const listen of ready.listens) this.#listen(listen);
+    for (const host of ready.lookups) this.lookups.add(host);
     const outputs = [...ready.outputs];
     this.events.push(...ready.events);
     ready.clear();

@@ -123,6 +123,11 @@ export class Network {
     );
   }
 
+  /** Refreshes the last known addresses of `host`. A failure is reported by the next dial. */
+  lookUp(host: string): void {
+    this.#resolver.resolve(host).catch(() => undefined);
+  }
+
   /** Does what the machine asked for on this output in this turn. */
   flush(output: Output, nowMs: number): void {
     this.#connections.get(output)?.flush(nowMs);

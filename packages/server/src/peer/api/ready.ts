@@ -8,7 +8,8 @@
  * 1. It calls `onClock`, the input methods, `flushLog` and `endTurn`.
  * 2. It submits the requests in `disk`, `configs` and `sasl`. It also submits the requests in
  * `disk` directly after `flushLog`.
- * 3. It opens the connections in `dials`, and opens or closes the ports in `listens`.
+ * 3. It opens the connections in `dials`, opens or closes the ports in `listens`, and resolves the
+ * names in `lookups`.
  * 4. It sends each of `outputs` in one write, and logs `events`.
  * 5. It runs another turn soon if `wantsTurn` is set, and exits if `exit` is set.
  */
@@ -123,6 +124,8 @@ export class Ready {
   readonly disk: DiskRequest[] = [];
   readonly dials: Dial[] = [];
   readonly listens: Listen[] = [];
+  /** Host names to resolve in advance, so that a later dial works during a DNS outage. */
+  readonly lookups: string[] = [];
   readonly configs: StoreConfig[] = [];
   readonly sasl: SaslStep[] = [];
   readonly outputs: Output[] = [];
@@ -157,6 +160,7 @@ export class Ready {
     if (this.disk.length > 0) this.disk.length = 0;
     if (this.dials.length > 0) this.dials.length = 0;
     if (this.listens.length > 0) this.listens.length = 0;
+    if (this.lookups.length > 0) this.lookups.length = 0;
     if (this.configs.length > 0) this.configs.length = 0;
     if (this.sasl.length > 0) this.sasl.length = 0;
     this.outputs.length = 0;

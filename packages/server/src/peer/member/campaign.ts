@@ -345,6 +345,9 @@ export class Campaign implements ElectionHost, MeshHost {
   }
 
   onConnected(sid: number): void {
+    // If that member dialed us, we may never have resolved its name, and it may lead later.
+    const member = this.#parts.membership.members.find((other) => other.sid === sid);
+    for (const { host } of member?.addresses ?? []) this.#parts.server.ready.lookups.push(host);
     this.#election.onConnected(sid);
   }
 }

@@ -19,6 +19,13 @@ import {
 } from '../ensemble-script.test-kit.ts';
 import { AGREE, ledBy2, MemberFixture } from '../member-fixture.test-kit.ts';
 
+it('a member resolves the name of each connected member, in case DNS fails later', () => {
+  const fixture = new MemberFixture();
+  fixture.deserted.add('h1:3888');
+  fixture.pass(200);
+  assert.deepEqual([...fixture.lookups], ['h2']);
+});
+
 describe('a server that has no history and may not create one', () => {
   it('looks for a leader without voting, and adopts the history of the leader', () => {
     const bed = new MemberFixture({ dbAutocreate: false });
