@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { cpSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { connect } from '@zabra/client';
@@ -99,6 +99,10 @@ describe('zabra k8s', { concurrency: 1 }, () => {
       // Their names differ by seconds and zxids.
       const second = await k8s(ensemble, 'backup', ...wish);
       assert.equal(second.code, 0, second.text);
+      const foreign = await k8s(ensemble, 'backup', ...wish, '--source', 'other');
+      const foreignPath = /Backed up to "(.*)"/.exec(foreign.text)?.[1] ?? '';
+      assert.equal(readdirSync(to).length, 2, 'a backup of another source removes nothing');
+      rmSync(foreignPath, { recursive: true });
       await load.end();
       await zk.close();
       const names = readdirSync(to);

@@ -163,6 +163,23 @@ for upgrade in 'a takeover' 'the next upgrade'; do
   check "$upgrade of Bitnami's release" sh -c "helm -n b upgrade my $CHART $takeover"
 done
 check 'both keep what the old pods need' kubectl -n b get cm/my-zookeeper-scripts sa/my-zookeeper
+kubectl create namespace x >/dev/null
+helm -n x install my test/system/kubernetes/bitnami/chart --set reference=none >/dev/null
+kubectl -n x patch statefulset/my-zookeeper --patch '{"spec": {"template": {"spec": {
+  "volumes": [{"name": "own", "emptyDir": {}}], "containers": [{"name": "zookeeper",
+  "volumeMounts": [{"name": "own", "mountPath": "/bitnami/zookeeper/data"}]}]}}}}' >/dev/null
+takeover="-f $CHART/values-bitnami.yaml --set replicaCount=3 --no-hooks --force-conflicts"
+says 'a takeover without their extra volume is refused' 'on the volume own' \
+  '-n x upgrade my' "$takeover"
+takeover+=' --set extraVolumeMounts[0].name=own'
+takeover+=' --set extraVolumeMounts[0].mountPath=/bitnami/zookeeper/data'
+says 'so is one that does not use it' 'add dataDir=/bitnami/zookeeper/data' \
+  '-n x upgrade my' "$takeover"
+helm install e $CHART --set replicaCount=1,persistence.existingClaim=own >/dev/null
+says 'an existing claim is not replaced by an emptyDir' 'on the claim own' 'upgrade e' \
+  '--set replicaCount=1,persistence.enabled=false'
+says 'a misspelt source range is refused' 'would restrict nothing' 'install t' \
+  '--set service.loadBalancerSourceRange={10.0.0.0/8}'
 claim data-old-zookeeper-1
 says 'a claim from a larger size stops a takeover' 'could start a second ensemble' 'install old' \
   "-f $CHART/values-bitnami.yaml"

@@ -2,13 +2,24 @@
 set -euo pipefail
 data=$3
 backup=/backup/$1
-# Backup names sort by time, so the last match is the newest.
-if [ "$1" = latest ]; then for backup in /backup/zookeeper-*; do :; done; fi
-if [ ! -d "$backup" ]; then
-  echo "Cannot restore \"$1\": there is no such backup. The volume has:" >&2
-  ls /backup >&2
+source_of() { if [ -f "$1/source" ]; then cat "$1/source"; fi; }
+refuse() {
+  echo "Cannot restore \"$1\": $2. The volume has:" >&2
+  for one in /backup/*; do
+    if [ -d "$one" ]; then echo "${one##*/} $(source_of "$one")" >&2; fi
+  done
   exit 1
+}
+if [ "$1" = latest ]; then
+  # Backup names sort by time, so the last match is the newest.
+  for backup in /backup/zookeeper-*; do :; done
+  for other in /backup/zookeeper-*; do
+    if [ "$(source_of "$other")" != "$(source_of "$backup")" ]; then
+      refuse "$1" 'several releases have made backups here, so choose one by its name'
+    fi
+  done
 fi
+if [ ! -d "$backup" ]; then refuse "$1" 'there is no such backup'; fi
 # Write myid first, so that a second restore of this server gets a higher epoch.
 mkdir -p "$data"
 if [ ! -e "$data/myid" ]; then echo "$2" >"$data/myid"; fi

@@ -63,6 +63,9 @@
 {{- end -}}
 {{- range $key := list "service" "externalAccess" -}}
 {{- $service := get $values $key | default dict -}}
+{{- range $name, $value := omit $service "loadBalancerSourceRanges" -}}
+{{- if and $value (regexMatch "(?i)source|range" $name) }}{{ fail (printf "%s.%s is unknown, and would restrict nothing. Did you mean loadBalancerSourceRanges?" $key $name) }}{{ end -}}
+{{- end -}}
 {{- if and $service.loadBalancerSourceRanges (eq (toString $service.type) "NodePort") -}}
 {{- fail (printf "%s.loadBalancerSourceRanges does not restrict a NodePort. Remove it, or use a LoadBalancer" $key) -}}
 {{- end -}}
@@ -78,7 +81,12 @@
 {{- if ne $layout (include "zookeeper.layout" $) -}}
 {{- fail (printf "The volumes of this release need persistence.layout=%s. A release that began with Bitnami's chart needs -f values-bitnami.yaml in every upgrade" $layout) -}}
 {{- end -}}
-{{- $isRolling := and (eq $layout "bitnami") (ne (toString .status.currentRevision) (toString .status.updateRevision)) -}}
+{{- $isRolling := and (eq $layout "bitnami") (ne (toString .status.currentRevision) (toString .status.updateRevision)) (lt (int .status.updatedReplicas) (int .status.replicas)) -}}
+{{- range .spec.template.spec.volumes -}}
+{{- if and (eq .name "data") .persistentVolumeClaim (not $.Values.persistence.enabled) -}}
+{{- fail (printf "The data is on the claim %s, and persistence.enabled=false would start without it. Keep persistence.existingClaim" .persistentVolumeClaim.claimName) -}}
+{{- end -}}
+{{- end -}}
 {{- $size := int $.Values.replicaCount -}}
 {{- if and (or $isTheirs $isRolling) $size (int .spec.replicas) (ne $size (int .spec.replicas)) -}}
 {{- fail (printf "Keep replicaCount at %d until all pods have been replaced, and scale afterwards" (int .spec.replicas)) -}}
@@ -111,10 +119,19 @@
 {{- $log := coalesce $variables.ZOO_CFG_dataLogDir $variables.ZOO_DATA_LOG_DIR $data -}}
 {{- $ours := include "zookeeper.directories" . | fromYaml -}}
 {{- range $key, $path := dict "dataDir" (clean $data) "dataLogDir" (clean $log) -}}
-{{- $isOwnVolume := eq $path (clean ($.Values.dataLogDir | default "")) -}}
+{{- $mount := include "zookeeper.liveMountOf" (dict "root" $ "path" $path) | fromYaml -}}
+{{- $isExtra := and $mount (not (has $mount.name (list "data" "data-log"))) -}}
+{{- $isKept := false -}}
+{{- range tpl (toYaml ($.Values.extraVolumeMounts | default list)) $ | fromYamlArray -}}
+{{- $isKept = or $isKept (eq (toJson (pick . "name" "mountPath" "subPath")) (toJson (pick $mount "name" "mountPath" "subPath"))) -}}
+{{- end -}}
+{{- if and $isExtra (not $isKept) -}}
+{{- fail (printf "The running servers have %s=%s on the volume %s. Keep its entries in extraVolumes and extraVolumeMounts" $key $path $mount.name) -}}
+{{- end -}}
+{{- $isOwnVolume := or $isExtra (eq $path (clean ($.Values.dataLogDir | default ""))) -}}
 {{- $same := ternary $path (regexReplaceAll "^/bitnami/zookeeper(/|$)" $path "/var/lib/zookeeper$1") $isOwnVolume -}}
 {{- if ne $same (get $ours $key) -}}
-{{- fail (printf "The running servers have %s=%s, and these values would start without its files. If the release has the value dataLogDir, keep it. Otherwise remove the variable that sets the directory, and add %s=%s to extraConfig" $key $path $key $same) -}}
+{{- fail (printf "The running servers have %s=%s, and these values would start without its files. If the release has the value dataLogDir, keep it. Otherwise remove any variable that sets the directory, and add %s=%s to extraConfig" $key $path $key $same) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -173,7 +190,7 @@
 {{- end -}}
 {{- end -}}
 
-{{- /* The top-level values that are set and have no effect, with commas. */ -}}
+{{- /* The top-level and service values that are set and have no effect, with commas. */ -}}
 {{- define "zookeeper.ignoredValues" -}}
 {{- $known := regexSplit "\\s+" `
   enabled global nameOverride fullnameOverride clusterDomain commonLabels commonAnnotations image
@@ -189,6 +206,9 @@
 {{- $found := list -}}
 {{- range $key, $value := .Values -}}
 {{- if and $value (not (has $key $known)) }}{{ $found = append $found $key }}{{ end -}}
+{{- end -}}
+{{- range $key, $value := omit .Values.service "type" "ports" "nodePorts" "loadBalancerSourceRanges" "annotations" "disableBaseClientPort" -}}
+{{- if $value }}{{ $found = append $found (print "service." $key) }}{{ end -}}
 {{- end -}}
 {{- join ", " $found -}}
 {{- end -}}

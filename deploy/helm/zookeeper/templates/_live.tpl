@@ -14,6 +14,18 @@
 {{- toYaml $found -}}
 {{- end -}}
 
+{{- /* Takes root and path. The innermost mount of the running servers that contains the path. */ -}}
+{{- define "zookeeper.liveMountOf" -}}
+{{- $found := dict -}}
+{{- range ((((include "zookeeper.liveSet" .root | fromYaml).spec).template).spec).containers -}}
+{{- range ternary .volumeMounts list (eq .name "zookeeper") -}}
+{{- $isInner := ge (len .mountPath) (len (get $found "mountPath")) -}}
+{{- if and $isInner (hasPrefix (print (clean .mountPath) "/") (print $.path "/")) }}{{ $found = . }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- toYaml $found -}}
+{{- end -}}
+
 {{- /* If these values stop a release, the number of pods that it had when it last ran. */ -}}
 {{- define "zookeeper.stoppedSize" -}}
 {{- $live := include "zookeeper.liveSet" . | fromYaml -}}

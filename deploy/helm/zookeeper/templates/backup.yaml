@@ -11,6 +11,7 @@ spec: {{- include "zookeeper.claimSpec" (dict "root" . "size" ($backup.size | de
 {{- $args := list
   (print "--server=" (include "zookeeper.connectString" .))
   "--to=/backup"
+  (print "--source=" (include "zookeeper.fullname" .))
   (printf "--keep=%d" (hasKey $backup "keep" | ternary $backup.keep 14 | int))
   (print "--timeout=" ($backup.timeout | default "30m"))
   "--config=/etc/zookeeper/config" }}

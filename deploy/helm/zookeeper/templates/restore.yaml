@@ -10,7 +10,7 @@
 {{- end }}
 {{- $set := include "zookeeper.fullname" $ }}
 {{- $first := include "zookeeper.firstOrdinal" $ }}
-{{- $claim := $persistence.existingClaim | default (printf "data-%s-%s" $set $first) }}
+{{- $claim := tpl ($persistence.existingClaim | default "") $ | default (printf "data-%s-%s" $set $first) }}
 {{- range (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace "").items }}
 {{- if and (regexMatch (printf "^data(-log)?-%s-[0-9]+$" $set) .metadata.name) (ne .metadata.name $claim) }}
 {{- fail (printf "Cannot restore while the claim %s exists: it may have newer data. Recover from it, or delete it" .metadata.name) }}

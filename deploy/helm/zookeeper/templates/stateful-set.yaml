@@ -123,7 +123,8 @@ spec:
           containerPort: {{ .Values.containerPorts.metrics }}
         {{- range $probe, $path := dict "startupProbe" "/started" "readinessProbe" (ternary "/started" "/ready" $isOrdered) "livenessProbe" "/live" }}
         {{- $settings := get $.Values $probe | default dict }}
-        {{- if ne (toString $settings.enabled) "false" }}
+        {{- /* Bitnami's users disable a probe to replace it. The replacement has no effect here. */}}
+        {{- if or (ne (toString $settings.enabled) "false") (get $.Values (print "custom" (title $probe))) }}
         {{- $request := dict "httpGet" (dict "path" $path "port" "metrics") }}
         {{ $probe }}: {{- omit $settings "enabled" "probeCommandTimeout" | merge $request | toYaml | nindent 10 }}
         {{- end }}

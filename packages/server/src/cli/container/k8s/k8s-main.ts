@@ -35,6 +35,7 @@ export function k8sCommand(): Command {
   withChange(program.command('backup').description('Save a backup of a running ensemble'))
     .requiredOption('--to <directory>', 'Directory for the backups')
     .option('--keep <count>', 'Number of backups to keep; 0 keeps all', count, 0)
+    .option('--source <name>', 'Name of the ensemble; --keep removes only backups with this name')
     .option('--config <path>', "The members' configuration, for quorum TLS", '')
     .option(
       '--id <id>',

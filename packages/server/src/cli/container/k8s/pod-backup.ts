@@ -19,8 +19,12 @@ export interface BackupOptions extends FollowFlags {
   readonly to: string;
   /** Number of newest backups to keep; 0 keeps all. */
   readonly keep: number;
+  /** Names the ensemble. Only backups with the same source are removed. */
+  readonly source?: string;
   readonly dryRun?: boolean;
 }
+
+const SOURCE = 'source';
 
 type Say = (line: string) => void;
 
@@ -40,6 +44,8 @@ export async function backUp(options: BackupOptions, deadline: Deadline, say: Sa
   try {
     for (const part of ['data', 'log']) makeDurably(path.join(work, part, 'version-2'));
     await writeSnapshot(path.join(work, 'data/version-2', snapshotName(zxid)), state);
+    if (options.source) fs.writeFileSync(path.join(work, SOURCE), options.source, { flush: true });
+    syncPath(work);
     fs.renameSync(work, path.join(to, name));
     syncPath(to);
   } finally {
@@ -50,11 +56,17 @@ export async function backUp(options: BackupOptions, deadline: Deadline, say: Sa
 }
 
 /** Names begin with the time. The new backup stays even if the clock was set back. */
-function dropOld({ to, keep }: BackupOptions, newest: string, say: Say): void {
+function dropOld({ to, keep, source = '' }: BackupOptions, newest: string, say: Say): void {
   const isOther = (name: string) => name !== newest && /^zookeeper-\d{8}T\d{6}Z-0x/.test(name);
-  const others = fs.readdirSync(to).filter(isOther).sort().reverse();
+  const isOwn = (name: string) => sourceOf(path.join(to, name)) === source;
+  const others = fs.readdirSync(to).filter(isOther).filter(isOwn).sort().reverse();
   for (const name of keep === 0 ? [] : others.slice(keep - 1)) {
     fs.rmSync(path.join(to, name), { recursive: true });
     say(`Removed the old backup "${path.join(to, name)}"`);
   }
+}
+
+function sourceOf(backup: string): string {
+  const file = path.join(backup, SOURCE);
+  return fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : '';
 }
