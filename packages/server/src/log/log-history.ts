@@ -44,16 +44,16 @@ export class LogHistory implements CursorOwner {
 
   /**
    * Starts a search for the entries after `afterZxid`, which is older than `untilZxid`. Returns
-   * null if the files may not be used.
+   * null if the files may not be used. With `isPreferred`, their size does not matter.
    */
-  open(afterZxid: number, untilZxid: number): LogCursor | null {
+  open(afterZxid: number, untilZxid: number, isPreferred: boolean): LogCursor | null {
     const { port, options } = this.#parts;
     if (options.snapshotSizeFactor < 0 || untilZxid > this.syncedZxid) return null;
     const segments = listSegments(port.reader);
     const first = segments.findLastIndex(({ zxid }) => zxid <= afterZxid + 1);
     const segment = segments[first];
     if (segment === undefined || !this.#isUsable(segment)) return null;
-    if (!this.#isWorthIt(segments.slice(first + 1))) return null;
+    if (!isPreferred && !this.#isWorthIt(segments.slice(first + 1))) return null;
     const cursor = new LogCursor(port, options.recordBytesMax, this, afterZxid, segment);
     this.#cursors.add(cursor);
     return cursor;

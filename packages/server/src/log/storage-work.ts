@@ -77,10 +77,14 @@ export class StorageWork {
   }
 
   /** See `Storage.openHistory`. */
-  openHistory(afterZxid: number, untilZxid: number): ReturnType<LogHistory['open']> {
+  openHistory(
+    afterZxid: number,
+    untilZxid: number,
+    isPreferred: boolean,
+  ): ReturnType<LogHistory['open']> {
     const isRemoving = this.#purgesPending > 0 || this.#installation !== null;
     if (isRemoving || this.isTruncating || this.scrub.isRepairing) return null;
-    return this.#history.open(afterZxid, untilZxid);
+    return this.#history.open(afterZxid, untilZxid, isPreferred);
   }
 
   /** Whether no work is running. */

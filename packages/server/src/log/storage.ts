@@ -196,8 +196,12 @@ export class Storage {
    * files cannot be used up to `untilZxid`. The cursor closes when the history changes or the role
    * ends.
    */
-  openHistory(afterZxid: number, untilZxid: number): ReturnType<StorageWork['openHistory']> {
-    return this.#sink === null ? this.#work.openHistory(afterZxid, untilZxid) : null;
+  openHistory(
+    afterZxid: number,
+    untilZxid: number,
+    isPreferred = false,
+  ): ReturnType<StorageWork['openHistory']> {
+    return this.#sink === null ? this.#work.openHistory(afterZxid, untilZxid, isPreferred) : null;
   }
 
   /** Call at the end of a turn. Submits the appended entries, unless a sync is in flight. */

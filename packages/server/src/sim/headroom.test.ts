@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ErrorCode, Prng } from '@zabra/protocol';
 import { DamageDrill } from './damage-drill.test-kit.ts';
-import { createRequest } from './drill.test-kit.ts';
+import { createRequest, setRequest } from './drill.test-kit.ts';
 
 const MIB = 2 ** 20;
 const RELEASING = 'Releasing the current tree';
@@ -67,6 +67,37 @@ describe('followers that are low on memory or disk', () => {
     drill.server(second).kill();
     drill.run(1000);
     assert.ok(!drill.takesGrowth(first));
+  });
+
+  it('stop large rewrites singly, once the ensemble refuses growth', () => {
+    const drill = new RoomDrill();
+    const [leader, [first = 0]] = [drill.leader(), drill.followers];
+    const data = 'x'.repeat(10_000);
+    drill.ask(createRequest('/large', data), leader);
+    const rewrite = () => drill.ask(setRequest('/large', data), leader)?.code;
+    // The reserve is 256 MiB, and the snapshot takes a little more.
+    drill.setFree(leader, 256.005);
+    assert.ok(!drill.takesGrowth(leader));
+    assert.equal(rewrite(), ErrorCode.OK);
+    drill.setFree(first, 200);
+    assert.equal(rewrite(), ErrorCode.OPERATIONTIMEOUT);
+  });
+
+  it('get a DIFF instead of a snapshot from a leader whose disk is low too', () => {
+    for (const [freeMib, kind] of [
+      [10_000, 'SNAP'],
+      [600, 'DIFF'],
+    ] as const) {
+      const drill = new RoomDrill({ commitLogCount: 5, snapshotSizeFactor: 0.01 });
+      const [leader, [first = 0]] = [drill.leader(), drill.followers];
+      drill.server(first).kill();
+      drill.write(leader, 1100, '/missed');
+      drill.setFree(leader, freeMib);
+      drill.forget();
+      drill.start(first);
+      drill.settle();
+      assert.ok(drill.hasSaid(first, kind === 'SNAP' ? 'Getting a snapshot' : 'Getting a diff'));
+    }
   });
 
   it('are not overrun by a leader that has more memory', () => {

@@ -224,6 +224,20 @@ describe('full memory', () => {
     assert.equal(others, RESERVE_WATCHES_MAX);
   });
 
+  it('leaves half of the reserve for locks when a client leaks watches into a full server', () => {
+    const bed = new HeadroomFixture();
+    bed.setLimit(512 * MIB);
+    const { memory } = bed.server.headroom;
+    const dataBytes = memory.capacityBytes;
+    const measure = memory.measure.bind(memory);
+    memory.measure = (bytes, watchBytes) => measure(bytes + dataBytes, watchBytes);
+    bed.server.headroom.measure();
+    assert.ok(bed.repeat((index) => exists(`/${index}`.padEnd(50_000, 'w'), true)) > 100);
+    const other = bed.client();
+    assert.equal(bed.ask(exists('/small', true), other), 'OK');
+    assert.equal(bed.ask(create('/lock', 10, CreateMode.EPHEMERAL), other), 'OK');
+  });
+
   it('closes a connection whose watches cannot be restored', () => {
     const bed = new HeadroomFixture();
     bed.setLimit(LIMIT);

@@ -30,7 +30,7 @@ const WATCH_BYTES = 48;
 /** A connection with fewer watches, on short paths, may use the reserve. */
 export const RESERVE_WATCHES_MAX = 100;
 const RESERVE_PATH_BYTES_MAX = 1024;
-/** Parts of the capacity: what watches may always have, and what they leave for writes. */
+/** Parts of the capacity: what watches may have in a full server, and leave for writes. */
 const WATCH_SHARE = 1 / 8;
 const WATCH_MARGIN = 1 / 20;
 /** Of the disk's reserve: what large writes that fail may use. */
@@ -237,7 +237,7 @@ export class Headroom {
 
   #isModest(watcherId: number, pathBytes: number, count: number): boolean {
     const { watchBytes, capacityBytes } = this.memory;
-    if (watchBytes < capacityBytes * WATCH_SHARE) return true;
+    if (watchBytes < capacityBytes * WATCH_SHARE && this.memory.hasHalfReserve) return true;
     const total = this.#database.watches.watchCountOf(watcherId) + count;
     return total <= RESERVE_WATCHES_MAX && pathBytes <= count * RESERVE_PATH_BYTES_MAX;
   }

@@ -77,6 +77,10 @@ export class MemoryHeadroom extends ResourceHeadroom {
     return this.headroomBytes > -this.limitBytes * RESERVE_PART;
   }
 
+  get hasHalfReserve(): boolean {
+    return this.headroomBytes > (-this.limitBytes * RESERVE_PART) / 2;
+  }
+
   get refusals(): number {
     if (this.level !== Level.FULL) return 0;
     const isLarge = (this.#sample?.residentBytes ?? 0) > this.limitBytes * RELIEVED_PART;

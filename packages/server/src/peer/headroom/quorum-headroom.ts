@@ -56,6 +56,10 @@ export class QuorumHeadroom {
       }
       costMax = Math.min(costMax, this.#quorumCostMax(followers));
     }
+    // On equal disks, the member that took the last snapshot is the first that rewrites would fill.
+    if ((refusals & Demand.GROWING) !== 0) {
+      for (const { headroom } of followers) refusals |= headroom.refusals & Demand.BULKY;
+    }
     const short = followers.filter(({ headroom }) => headroom.refusals !== 0).map(({ sid }) => sid);
     if (own.ownRefusals !== 0) short.push(this.#electorate.sid);
     const who = `memory or disk is full on server ${short.sort((a, b) => a - b).join(', ')}`;

@@ -20,6 +20,7 @@ import type {
   SyncKind,
 } from '../../zab/zab-host.ts';
 import { QuorumHeadroom } from '../headroom/quorum-headroom.ts';
+import { Level } from '../headroom/resource-headroom.ts';
 import type { Campaign } from '../member/campaign.ts';
 import type { MemberContext } from '../member/member-context.ts';
 import { type ReconfigContext, validateReconfig } from '../member/reconfig-validator.ts';
@@ -89,7 +90,9 @@ export class Leading extends RoleHost implements LeaderHost {
   }
 
   openHistory(afterZxid: number, untilZxid: number): HistoryStream | null {
-    return this.server.disk.openHistory(afterZxid, untilZxid);
+    const { disk, headroom } = this.server;
+    // If our disk is filling up, the learner probably has no space for a snapshot.
+    return disk.openHistory(afterZxid, untilZxid, headroom.disk.level !== Level.AMPLE);
   }
 
   onEstablished(epoch: number): void {
