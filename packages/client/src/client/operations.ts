@@ -171,8 +171,7 @@ export type KeeperReadResult =
     };
 
 export type ReadOp =
-  | { readonly op: 'getData' | 'getChildren'; readonly path: string }
-  | KeeperReadOp;
+  { readonly op: 'getData' | 'getChildren'; readonly path: string } | KeeperReadOp;
 
 export interface GetDataResult {
   readonly op: 'getData';

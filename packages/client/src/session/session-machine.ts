@@ -39,13 +39,7 @@ import { type LoginAction, SteppedLogin } from './stepped-login.ts';
  * which would extend the session: a client without credentials must not keep its ephemerals alive.
  */
 type Phase =
-  | 'waiting'
-  | 'dialing'
-  | 'preparing'
-  | 'handshaking'
-  | 'authenticating'
-  | 'established'
-  | 'over';
+  'waiting' | 'dialing' | 'preparing' | 'handshaking' | 'authenticating' | 'established' | 'over';
 
 const STEP_TIMEOUT = 'the SASL mechanism did not answer in time';
 

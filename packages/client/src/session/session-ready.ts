@@ -15,12 +15,7 @@ import { RequestWriter } from './request-writer.ts';
 import type { WatchEvent, Watcher } from './watcher.ts';
 
 export type SessionState =
-  | 'CONNECTING'
-  | 'CONNECTED'
-  | 'CONNECTEDREADONLY'
-  | 'CLOSED'
-  | 'EXPIRED'
-  | 'AUTH_FAILED';
+  'CONNECTING' | 'CONNECTED' | 'CONNECTEDREADONLY' | 'CLOSED' | 'EXPIRED' | 'AUTH_FAILED';
 
 export function isConnected(state: SessionState): boolean {
   return state === 'CONNECTED' || state === 'CONNECTEDREADONLY';

@@ -22,12 +22,7 @@ const MOST_VOLUMES_LOST =
   'and run "zabra recover" on the one with the highest zxid (docs/recovery.md)';
 
 export type DiscoveryStage =
-  | 'promises'
-  | 'storing-accepted'
-  | 'epoch-acks'
-  | 'syncing-log'
-  | 'storing-current'
-  | 'done';
+  'promises' | 'storing-accepted' | 'epoch-acks' | 'syncing-log' | 'storing-current' | 'done';
 
 export class LeaderDiscovery {
   readonly #host: LeaderHost;
