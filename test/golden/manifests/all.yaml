@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/all # sources 70ad3117eb8f644a
+# kustomize build deploy/kubernetes/production/overlays/all # sources 45996691ec136c8f
 apiVersion: v1
 data:
   tls.cfg: |
@@ -576,7 +576,7 @@ spec:
         severity: critical
     - alert: ZooKeeperFollowerMissing
       annotations:
-        summary: A voter is not in step; the next failure may cost the quorum
+        summary: A voter is not in sync; the next failure may cost the quorum
       expr: max(synced_followers{job="zk-hs"}) < max(quorum_size{job="zk-hs"}) - 1
       for: 5m
       labels:

@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources 916214e3ba6b16d3
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources 06af4fccde4e7635
 ---
 # Source: zookeeper/templates/network-policy.yaml
 apiVersion: networking.k8s.io/v1
@@ -594,6 +594,7 @@ spec:
             args:
             - --server=my-zookeeper-1.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-2.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-3.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-4.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-5.my-zookeeper-headless.default.svc.cluster.local:2181
             - --to=/backup
+            - --source=my-zookeeper
             - --keep=14
             - --timeout=30m
             - --config=/etc/zookeeper/config
@@ -700,7 +701,7 @@ spec:
         severity: critical
     - alert: ZooKeeperFollowerMissing
       annotations:
-        summary: A voter is not in step; the next failure may cost the quorum
+        summary: A voter is not in sync; the next failure may cost the quorum
       expr: max(synced_followers{job="my-zookeeper-headless",namespace="default"}) <
         max(quorum_size{job="my-zookeeper-headless",namespace="default"}) - 1
       for: 5m

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/tls # sources 70ad3117eb8f644a
+# kustomize build deploy/kubernetes/production/overlays/tls # sources 45996691ec136c8f
 apiVersion: v1
 data:
   tls.cfg: |

@@ -23,7 +23,7 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: A voter is not in step; the next failure may cost the quorum
+      summary: A voter is not in sync; the next failure may cost the quorum
   - alert: ZooKeeperFollowerWithoutVote
     expr: zabra_unjoined_followers{job="zookeeper"} > 0
     for: 10m

@@ -168,7 +168,7 @@ export class Reading {
         'NIOServerCnxn',
         `Closing ${connection.address}: ${waitingBytes} bytes of output are waiting ` +
           `for it, and the limit is ${bytesMax}. The client reads too slowly or ` +
-          `asked for a larger reply. To allow more, raise zabra.${setting}`,
+          `requested too large a reply. To allow more, raise zabra.${setting}`,
       );
       connection.closeNow();
       return;

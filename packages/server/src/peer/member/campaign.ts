@@ -336,7 +336,7 @@ export class Campaign implements ElectionHost, MeshHost {
       this.log(
         'info',
         'QuorumPeer',
-        `Server ${stranger} has data, and this server has no client writes`,
+        `Server ${stranger} has data, and no client has written to this server`,
       );
     }
     const lastZxid = disk.damage?.zxidMax ?? disk.lastLoggedZxid;

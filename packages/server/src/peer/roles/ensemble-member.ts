@@ -245,7 +245,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   #makeWay({ historyId }: Leading): void {
     const stranger = this.campaign.takeStranger(historyId);
     if (stranger === SID_NONE) return;
-    this.#leave(`server ${stranger} has data, and this server has no client writes`);
+    this.#leave(`server ${stranger} has data, and no client has written to this server`);
   }
 
   /** The designated successor did not become leader. */

@@ -178,7 +178,7 @@ const OWN_METRICS: readonly MetricSpec[] = [
   ),
   counter(
     'zabra_log_diffs',
-    'Learners synchronised by a DIFF that this server began to read from log files',
+    'Learners synchronised by a DIFF read from the log files',
     (s) => s.logDiffCount,
   ),
   counter(

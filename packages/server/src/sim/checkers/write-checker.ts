@@ -1,9 +1,8 @@
 /**
- * Checks that writes are linearizable. For each write, the checker takes the state after all
- * earlier transactions, and computes the expected result code and changes. The leader must reach
- * the same result, although the leader validates against changes that are not yet applied. Session
- * moves are not modeled, so the checker accepts a "session moved" error for any write. From
- * client-protocol.md 8 and 9.
+ * Checks that writes are linearizable. The checker computes the expected result of each write from
+ * a model of the tree that includes all earlier transactions. The leader must produce the same
+ * result code and changes. Session moves are not modeled, so the checker accepts a "session moved"
+ * error for any write. From client-protocol.md 8 and 9.
  */
 
 import {

@@ -4,11 +4,10 @@
  * only if a quorum agrees with its data. The rules are:
  *
  * 1. If a quorum computed the same digest independently, that digest is correct.
- * 2. If all voters have replied and no digest has a quorum, the tree with the higher rank is used.
- *    The rank (`standing`) comes from earlier digest comparisons. A tree that has matched another
- *    server's digests ranks highest. A tree that was never compared ranks next, and a tree that had
- *    a mismatch ranks lowest. If neither tree was ever compared, the leader's tree is used. This
- *    rule does not apply if the follower's tree has had a mismatch.
+ * 2. If all voters have replied and no digest has a quorum, earlier comparisons decide. A tree that
+ *    has matched another server's digests is preferred to one that was never compared, which is
+ *    preferred to one that had a mismatch. If neither was ever compared, the leader's tree is used.
+ *    Rule 2 is skipped if the follower's tree has had a mismatch.
  * 3. If these rules give no decision, neither tree is overwritten, and the follower keeps waiting.
  */
 
