@@ -99,6 +99,7 @@ export class FuzzClient {
     const { connection } = this;
     if (this.isOver) return false;
     if (!connection.destroy) {
+      if (connection.isWithheld) return false;
       const bytes = connection.bytes.toBytes();
       connection.bytes.reset();
       if (this.#isReading) this.#receive(bytes);

@@ -207,6 +207,7 @@ function peerConfig(
     leaderServes: values.get('leaderServes'),
     electionConnectTimeoutMs: values.get('cnxTimeout'),
     failureDetectionMs: values.get('zabra.failureDetectionMs'),
+    keepClientsMs: values.get('zabra.keepClientsMs'),
     zxidsPerEpoch: values.get('zabra.zxidsPerEpoch') || COUNTER_MAX - 1,
     quorumListenOnAllIps: values.get('quorumListenOnAllIPs'),
     observerMasterPort: values.get('observerMasterPort'),

@@ -56,6 +56,7 @@ const DEFAULTS: Partial<PeerConfig> = {
   observerMasterBytesMax: 33_554_432,
   electionConnectTimeoutMs: 5000,
   failureDetectionMs: 1500,
+  keepClientsMs: 1000,
   zxidsPerEpoch: 4_294_967_294,
   clientAddress: { host: '0.0.0.0', port: 2181 },
 };
@@ -102,6 +103,7 @@ const ROWS: readonly (readonly [line: string, wanted: Partial<PeerConfig>])[] = 
   ['zabra.clientOutputBytesMax=1m', { clientOutputBytesMax: 1_048_576 }],
   ['zabra.failureDetectionMs=0', { failureDetectionMs: 0 }],
   ['zabra.failureDetectionMs=200', { failureDetectionMs: 200 }],
+  ['zabra.keepClientsMs=0', { keepClientsMs: 0 }],
   ['zabra.zxidsPerEpoch=5000', { zxidsPerEpoch: 5000 }],
   ['zabra.zxidsPerEpoch=0', { zxidsPerEpoch: 4_294_967_294 }],
   ['zabra.emptyNeedsAllVoters=true', { emptyNeedsAllVoters: true }],

@@ -128,7 +128,8 @@ export class ReplicatedState implements LoadOwner {
     p.begin(request, zxid, timeMs, entry);
     p.sessionError = sessionError;
     p.ephemeralError = ephemeralError;
-    const code = this.operations.find(request.opcode)?.prepare(p) ?? ErrorCode.UNIMPLEMENTED;
+    const op = this.operations.find(request.opcode);
+    const code = op === undefined ? sessionError || ErrorCode.UNIMPLEMENTED : op.prepare(p);
     if (code !== ErrorCode.OK) {
       p.onRefused(code);
       entry.reset(bodyStart);

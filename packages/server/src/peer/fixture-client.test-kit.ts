@@ -213,6 +213,7 @@ export class FixtureClient {
       this.closed = 'cut';
       return true;
     }
+    if (connection.isWithheld) return false;
     const bytes = connection.bytes.toBytes();
     connection.bytes.reset();
     (this.#isReading ? this.#received : this.#held).push(bytes);

@@ -72,6 +72,7 @@ export function configOf(changes: Partial<PeerConfig> = {}): PeerConfig {
     readOnlyAfterMs: -1,
     electionConnectTimeoutMs: 5000,
     failureDetectionMs: 0,
+    keepClientsMs: 1000,
     zxidsPerEpoch: 1_000_000,
     quorumListenOnAllIps: false,
     observerMasterPort: 0,

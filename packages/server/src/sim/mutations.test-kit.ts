@@ -162,6 +162,34 @@ export const MUTATIONS: readonly Mutation[] = [
     seeds: SEEDS_QUICK,
   },
   {
+    rule: 'A write that survived its leader is not submitted again',
+    file: 'peer/clients/kept-clients.js',
+    find: 'epochOf(proposal.zxid) === this.keptEpoch',
+    replace: 'false',
+    property: /^A request takes effect at most once|^A write returns what it did/,
+    seeds: SEEDS_QUICK,
+  },
+  {
+    rule: 'A member without a leader answers no pings of kept clients',
+    file: 'peer/clients/clients.js',
+    find: 'this.stats.bytesReceived += end - start;',
+    replace: `if (connection.isWithheld && end - start === 12) {
+      connection.bytes.reset();
+      connection.isWithheld = false;
+      return connection.reply(-2, 0, 0);
+    }`,
+    property: /^A server without a leader answers no pings/,
+    seeds: SEEDS_QUICK,
+  },
+  {
+    rule: 'Replies wait until the new leader has committed their transactions',
+    file: 'peer/clients/kept-clients.js',
+    find: 'hasClient && !connection.closeAfterFlush',
+    replace: 'false',
+    property: /./,
+    seeds: SEEDS_QUICK,
+  },
+  {
     rule: 'A history is continuous across epochs',
     file: 'log/continuity.js',
     find: 'const isLinked = link === ZXID_NONE ||',

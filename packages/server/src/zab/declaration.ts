@@ -24,6 +24,8 @@
  * (`peer/member/candidacy.ts`). The packets DIGEST and DIVERGED are added, and SNAP carries the
  * leader's tree digest (`testimony.ts`).
  * 6. The packets HEADROOM and REFUSALS are added. They report a lack of memory or disk space.
+ * 7. The leader logs a transaction when a session moves away from a learner (`move-record.ts`), so
+ * the learner may keep its clients through an election.
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';
@@ -32,7 +34,7 @@ import type { JuteReader, JuteWriter } from '@zabra/protocol';
 const MAGIC = 0x5a414252;
 
 /** Incremented for each protocol extension between Zabra members. */
-export const ZABRA_VERSION = 6;
+export const ZABRA_VERSION = 7;
 
 /** The version that introduced each feature. */
 export const Since = {
@@ -45,6 +47,7 @@ export const Since = {
   MATCH_POINT: 4,
   DIGEST_CHECK: 5,
   HEADROOM: 6,
+  MOVE_RECORDS: 7,
 } as const;
 
 const DECLARATION_BYTES = 8;

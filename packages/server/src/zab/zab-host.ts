@@ -408,8 +408,8 @@ export interface ElectionHost {
 
 /** The Zabra fields of a notification, which follow the part that Apache members read. */
 export interface DeclaredVoter {
-  /** Whether the sender is a Zabra member. */
-  readonly isZabra: boolean;
+  /** The sender's `ZABRA_VERSION`; 0 for an Apache member. */
+  readonly version: number;
   readonly pendingText: string;
   /** Null if the sender does not report its history. */
   readonly history: ToldHistory | null;

@@ -114,7 +114,8 @@ export class Connection {
       return;
     }
     this.send();
-    if (output.closeAfterFlush && !this.#isClosing) this.#closeGently(socket, nowMs);
+    const isOver = output.closeAfterFlush && output.isWithheld !== true;
+    if (isOver && !this.#isClosing) this.#closeGently(socket, nowMs);
     if (!this.#isClosing) this.#setPaused(socket, output.pauseReading);
   }
 
@@ -123,6 +124,7 @@ export class Connection {
     const { output } = this;
     const socket = this.#socket;
     if (socket === null || this.#isClosing || output.destroy || output.bytes.position === 0) return;
+    if (output.isWithheld === true) return;
     if (output.shared) this.#writeShared(socket, output.shared);
     else if (fillsLargeBuffer(output)) this.#writeLarge(socket);
     else this.#write(socket);

@@ -94,6 +94,8 @@ export interface PeerConfig {
   readonly electionConnectTimeoutMs: number;
   /** Zabra members detect a silent Zabra peer within this time; 0 falls back to syncLimit. */
   readonly failureDetectionMs: number;
+  /** How long a learner keeps its clients after it has lost its leader; 0 closes them at once. */
+  readonly keepClientsMs: number;
   /** Transactions of one epoch at most. */
   readonly zxidsPerEpoch: number;
   readonly quorumListenOnAllIps: boolean;

@@ -40,6 +40,8 @@ export interface Output {
   readonly bytes: JuteWriter;
   /** In the order of their offsets; only with `Ready.takesShared`. The driver sets it to null. */
   shared?: SharedBytes[] | null;
+  /** While true, the driver sends nothing and ignores `closeAfterFlush`. */
+  isWithheld?: boolean;
   /** Close the connection once everything written so far has been sent. */
   closeAfterFlush: boolean;
   /** A final response is being written, even though the other side sends nothing more. */

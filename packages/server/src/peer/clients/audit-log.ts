@@ -70,6 +70,7 @@ export class AuditLog {
   readonly #server: ServerContext;
   readonly #reader: JuteReader;
   readonly #inFlight = new Set<PendingRequest>();
+  readonly #unconfirmed: [PendingRequest, Change[], Outcome][] = [];
 
   constructor(server: ServerContext) {
     this.isOn = server.config.auditEnabled;
@@ -93,12 +94,19 @@ export class AuditLog {
     this.#inFlight.delete(pending);
   }
 
-  /** A write was done, or has failed. */
-  onApplied(pending: PendingRequest, result: ApplyResult): void {
+  /** A write was done, or has failed. A tentative result is logged only by `confirm`. */
+  onApplied(pending: PendingRequest, result: ApplyResult, isTentative: boolean): void {
     if (!this.isOn) return;
-    this.#inFlight.delete(pending);
     const outcome = result.code === ErrorCode.OK ? 'success' : 'failure';
-    this.#writeAll(pending, this.#changes(pending, result), outcome);
+    this.#unconfirmed.push([pending, this.#changes(pending, result), outcome]);
+    if (!isTentative) this.confirm();
+  }
+
+  confirm(): void {
+    for (const [pending, changes, outcome] of this.#unconfirmed.splice(0)) {
+      this.#inFlight.delete(pending);
+      this.#writeAll(pending, changes, outcome);
+    }
   }
 
   /** The next leader may commit the writes in flight, and then nobody knows who asked for them. */
@@ -109,6 +117,7 @@ export class AuditLog {
       this.#writeAll(pending, changes, 'invoked');
     }
     this.#inFlight.clear();
+    this.#unconfirmed.length = 0;
   }
 
   #writeAll(pending: PendingRequest, changes: readonly Change[], outcome: Outcome): void {

@@ -49,7 +49,7 @@ export class ClientSession {
   touched = false;
   /** The leader reported that the session moved, although it still has a connection here. */
   hasMoved = false;
-  /** Kept during a leadership transfer; not yet known whether it moved to another server. */
+  /** Kept during a change of leader; not yet known whether it moved to another server. */
   isDoubtful = false;
 
   constructor(hi: number, lo: number, timeoutMs: number) {
@@ -93,6 +93,7 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
   readonly lane = 'client';
   readonly bytes = new JuteWriter(256);
   shared: SharedBytes[] | null = null;
+  isWithheld = false;
   closeAfterFlush = false;
   isAnswering = false;
   destroy = false;
@@ -344,6 +345,8 @@ export class PendingRequest implements OpRequest {
   closes = false;
   /** The session was local when the write arrived. */
   isOfLocalSession = false;
+  /** Its position among the writes and syncs that a learner has forwarded. */
+  place = 0;
 
   constructor(
     connection: ClientConnection,

@@ -24,6 +24,8 @@ import type { WriteSequencer } from './write-sequencer.ts';
 /** Answers a four-letter word, given the bytes after it; null for an unknown word. */
 export type AnswerWord = (word: string, tail: Uint8Array) => WordAnswer | null;
 
+const NO_LEADER = 'no leader was established within zabra.keepClientsMs';
+
 export class Clients implements ConnectionOwner {
   readonly ready: ServerContext['ready'];
   readonly stats: ServerContext['stats'];
@@ -229,6 +231,7 @@ export class Clients implements ConnectionOwner {
     this.locals.expire((hi, lo) => this.requests.onSessionClosed(hi, lo));
     reading.unchoke(this.#goOn);
     this.#handshake.tick();
+    if (this.kept.isInElection && this.kept.tick()) this.closeAll(NO_LEADER);
     if (!this.kept.isHeld) this.requests.resume();
     reading.tellEvents();
     reading.readOn(this.#goOn, this.requests.admission.hasFewWrites);

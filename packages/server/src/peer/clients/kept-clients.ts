@@ -1,26 +1,35 @@
 /**
- * Keeps client connections open during a planned leadership transfer (quorum-protocol.md 19).
- * ZooKeeper, in contrast, closes them whenever the leader changes.
+ * Keeps client connections open while the leader changes (ADR 16, 22 and 40). ZooKeeper, in
+ * contrast, closes them.
  *
- * During the transfer, the server stops reading from its clients. Once the new leader is
- * established, the server resubmits the requests that have no zxid yet. The new leader does not
- * know which sessions have moved between servers. This server therefore closes a connection if its
- * session may have moved to another server.
+ * The server reads nothing from its clients until the new leader is established. It then resubmits
+ * the requests that have no transaction. The new leader does not know which sessions have moved
+ * between servers, so this server closes a connection if its session may have moved.
  *
- * These methods change the state of the connections:
+ * After a planned transfer, all transactions of the old leader are committed. After the loss of a
+ * leader, the server must apply transactions that may still be discarded. Their replies and watch
+ * events stay in the output buffers until the new leader has committed them.
  *
- * - `begin` pauses the connections. If the transfer is cancelled, `goOn` resumes them.
- * - `keep` leaves the connections open and paused when this server stops leading or following.
- * - `serve` resumes the connections under the new leader. If the transfer fails, the connections
- * are closed instead.
+ * - `begin` pauses the connections. If a transfer is cancelled, `goOn` resumes them.
+ * - `keep` and `keepThroughElection` leave them open and paused when a role ends.
+ * - `serve` resumes them under the new leader, and `dissolve` gives them up.
  */
 
+import { epochOf, OpCode } from '@zabra/protocol';
+import type { Proposal } from '../../zab/proposal.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnections } from './client-connections.ts';
 import type { LocalSessions } from './local-sessions.ts';
 import type { Reading } from './reading.ts';
 import type { Requests } from './requests.ts';
-import type { Unanswered, WriteSequencer } from './write-sequencer.ts';
+import type { InFlight, Unanswered, WriteSequencer } from './write-sequencer.ts';
+
+/**
+ * A client pings after a third of its session timeout, so a leader that is still alive expires the
+ * session no earlier than two thirds after we last heard that leader. Half of that is a margin.
+ */
+const SILENT_PART = 3;
+const SWEEP_MS = 20;
 
 export class KeptClients {
   readonly #server: ServerContext;
@@ -28,14 +37,18 @@ export class KeptClients {
   readonly #locals: LocalSessions;
   readonly #reading: Reading;
   readonly #requests: Requests;
-  /** The requests that the previous role left to the next; null unless clients are kept. */
+  /** The requests that a leadership transfer left to the next role; otherwise null. */
   #kept: Unanswered | null = null;
+  /** Null unless clients are kept through an election. */
+  #inFlight: InFlight | null = null;
+  #leaderHeardMs = 0;
+  #sweepAtMs = 0;
   /** The server is shutting down, so clients are never read again. */
   #isFinal = false;
   /** The role that kept the clients has not ended yet. */
   #isEndDue = false;
   #keptSinceMs = 0;
-  /** The epoch in which the last transfer began; -1 for none. */
+  /** The epoch in which clients were last kept; -1 for none. */
   keptEpoch = -1;
 
   constructor(
@@ -62,7 +75,12 @@ export class KeptClients {
     return this.#kept !== null;
   }
 
-  /** How long clients have been kept, ms; 0 if they are not. */
+  /** The leader was lost, and the next role is not serving yet. */
+  get isInElection(): boolean {
+    return this.#inFlight !== null;
+  }
+
+  /** How long clients have been kept for a leadership transfer, ms; 0 if they are not. */
   keptMs(): number {
     return this.#kept === null ? 0 : this.#server.nowMs() - this.#keptSinceMs;
   }
@@ -90,15 +108,64 @@ export class KeptClients {
 
   /** A leadership transfer has ended the role; connections stay open. */
   keep(unanswered: Unanswered, epoch: number): void {
-    this.#reading.isHeld = true;
     this.#kept = unanswered;
     this.#isEndDue = true;
+    this.#hold(epoch);
+  }
+
+  /** A learner has lost the leader of `epoch`, which it last heard `silentMs` ago. */
+  keepThroughElection(inFlight: InFlight, epoch: number, silentMs: number): void {
+    this.#inFlight = inFlight;
+    this.#leaderHeardMs = this.#server.nowMs() - silentMs;
+    this.#hold(epoch);
+    this.#requests.beginRecovery();
+    for (const connection of this.#connections.values()) {
+      const hasClient = connection.session !== null || connection.state === 'connecting';
+      connection.isWithheld = hasClient && !connection.closeAfterFlush;
+    }
+    this.#closeEndangered();
+  }
+
+  #hold(epoch: number): void {
+    this.#reading.isHeld = true;
+    this.#requests.order = null;
     this.#keptSinceMs = this.#server.nowMs();
     this.keptEpoch = epoch;
-    this.#requests.order = null;
+    this.#closeMoved();
+  }
+
+  #closeMoved(): void {
     for (const { session } of this.#connections.values()) {
       if (session?.hasMoved || session?.isDoubtful) session.connection?.closeNow();
     }
+  }
+
+  /** Closes the clients whose sessions a majority without this server might soon expire. */
+  #closeEndangered(): void {
+    this.#sweepAtMs = this.#server.nowMs() + SWEEP_MS;
+    const silentMs = this.#sweepAtMs - this.#leaderHeardMs;
+    for (const connection of this.#connections.values()) {
+      const { session, isWithheld } = connection;
+      if (!isWithheld || session === null) continue;
+      if (silentMs > session.timeoutMs / SILENT_PART) connection.closeNow();
+    }
+  }
+
+  /** Once a turn during an election. Returns true if the clients have waited too long. */
+  tick(): boolean {
+    const now = this.#server.nowMs();
+    if (now >= this.#sweepAtMs) this.#closeEndangered();
+    return now - this.#keptSinceMs > this.#server.config.keepClientsMs;
+  }
+
+  /** Applies a transaction while no role is serving. Watches fire as usual. */
+  apply(proposal: Proposal): void {
+    if (this.#inFlight !== null && epochOf(proposal.zxid) === this.keptEpoch) {
+      this.#inFlight.onRecovered(proposal);
+      return;
+    }
+    const { type, sessionHi, sessionLo } = this.#server.apply(proposal);
+    if (type === OpCode.closeSession) this.#requests.onSessionClosed(sessionHi, sessionLo);
   }
 
   /** Called when a role ends. Returns true, once, if its clients are kept. */
@@ -110,14 +177,18 @@ export class KeptClients {
 
   /** A role begins to serve clients. */
   serve(order: WriteSequencer): void {
-    const kept = this.#kept;
+    const kept = this.#kept ?? this.#inFlight?.takeUnanswered() ?? null;
     this.#requests.order = order;
     this.#kept = null;
+    this.#inFlight = null;
     if (kept === null) return;
+    this.#closeMoved();
     this.#server.stats.clientPauseMs.add(this.#server.nowMs() - this.#keptSinceMs);
     // The new leader does not know what the previous one was told about each session.
-    for (const { session } of this.#connections.values()) {
-      if (session !== null) session.touched = false;
+    for (const connection of this.#connections.values()) {
+      if (connection.session !== null) connection.session.touched = false;
+      if (connection.isWithheld) this.#server.ready.touch(connection);
+      connection.isWithheld = false;
     }
     this.#requests.orderAgain(kept, order);
     for (const { session, state } of this.#connections.values()) {
@@ -129,7 +200,11 @@ export class KeptClients {
 
   /** All connections close. */
   dissolve(): void {
+    for (const connection of this.#connections.values()) {
+      if (connection.isWithheld) connection.closeNow();
+    }
     this.#reading.dissolve();
+    this.#inFlight = null;
     this.#kept = null;
     this.#isEndDue = false;
   }

@@ -9,7 +9,7 @@
  * Replies must wait until those events have been sent. The events are spread over several turns,
  * because sending to many clients at once would block the server.
  * - The connection has used up its share of the server's time in this turn (`fair-shares.ts`).
- * - A leadership transfer is in progress (`isHeld`).
+ * - The leader is changing (`isHeld`).
  * - Too many requests are in progress (`admission.ts`).
  */
 

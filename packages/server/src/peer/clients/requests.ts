@@ -67,6 +67,7 @@ export class Requests implements OrderClient {
   readonly #replies: Replies;
   readonly #audit: AuditLog;
   readonly #canned: CannedReplies;
+  #isRecovering = false;
 
   constructor(parts: RequestParts) {
     const { server } = parts;
@@ -155,13 +156,20 @@ export class Requests implements OrderClient {
     this.#enqueueWrite(connection, request, request.end);
   }
 
-  /** Resubmits the previous role's requests. Writes go first, so syncs see more, never less. */
-  orderAgain({ upgrades, writes, syncs, revalidations }: Unanswered, order: WriteSequencer): void {
+  /** Until the next role, results come from transactions that may not be committed. */
+  beginRecovery(): void {
+    this.#isRecovering = true;
+  }
+
+  /** Resubmits the previous role's requests. Results since `beginRecovery` are now certain. */
+  orderAgain({ upgrades, requests, revalidations }: Unanswered, order: WriteSequencer): void {
+    this.#isRecovering = false;
+    this.#audit.confirm();
     // Even if the client has disconnected: it may reconnect, or have requested closeSession.
     for (const { hi, lo, timeoutMs } of upgrades) {
       this.#locals.upgrade(hi, lo, timeoutMs, order);
     }
-    for (const pending of [...writes, ...syncs]) {
+    for (const pending of requests) {
       // For a disconnected client, only closeSession is resubmitted.
       const isWanted = pending.connection.awaitsReply || pending.opcode === OpCode.closeSession;
       this.#audit.onWithdrawn(pending);
@@ -175,13 +183,14 @@ export class Requests implements OrderClient {
 
   /** The role has ended: drops its pending requests. Every connection closes. */
   forgetAll(): void {
+    this.#isRecovering = false;
     this.admission.forgetAll();
     this.#audit.onRoleEnded();
   }
 
   /** From OrderClient. */
   onApplied(pending: PendingRequest, result: ApplyResult): void {
-    if (this.order === null) return;
+    if (this.order === null && !this.#isRecovering) return;
     this.admission.onApplied(pending);
     const { connection } = pending;
     if (pending.opcode === OpCode.createSession) {
@@ -192,7 +201,7 @@ export class Requests implements OrderClient {
       return;
     }
     // Also when its client has disconnected: the change was made.
-    this.#audit.onApplied(pending, result);
+    this.#audit.onApplied(pending, result, this.#isRecovering);
     if (!connection.awaitsReply) return;
     if (result.code === ErrorCode.SESSIONMOVED) {
       // Never a code on the wire: the session lives elsewhere now (trap 6).
@@ -211,7 +220,7 @@ export class Requests implements OrderClient {
   }
 
   onSynced(pending: PendingRequest): void {
-    if (this.order === null) return;
+    if (this.order === null && !this.#isRecovering) return;
     this.admission.onEnded(pending);
     const { connection, buffer, start, end } = pending;
     if (!connection.awaitsReply) return;

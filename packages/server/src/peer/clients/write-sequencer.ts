@@ -7,6 +7,7 @@
 
 import type { ApplyResult } from '../../ops/apply-result.ts';
 import type { OpRequest } from '../../ops/request.ts';
+import type { Proposal } from '../../zab/proposal.ts';
 import type { ClientConnection, ClientSession, PendingRequest } from './client-connection.ts';
 import type { SessionTracker } from './session-tracker.ts';
 
@@ -28,20 +29,25 @@ export interface Upgrade extends SessionId {
 
 /** Requests that a role accepted but never ordered; the next role resubmits them. */
 export interface Unanswered {
-  /** In the order in which they were asked; their bodies are kept. */
-  readonly writes: readonly PendingRequest[];
-  readonly syncs: readonly PendingRequest[];
+  /** Writes and syncs, in the order in which they were submitted; their bodies are kept. */
+  readonly requests: readonly PendingRequest[];
   readonly revalidations: readonly Revalidation[];
-  /** They precede the writes. */
+  /** They precede the requests. */
   readonly upgrades: readonly Upgrade[];
 }
 
 export const NOTHING_UNANSWERED: Unanswered = {
-  writes: [],
-  syncs: [],
+  requests: [],
   revalidations: [],
   upgrades: [],
 };
+
+/** The requests that a learner had forwarded to a leader that it has since lost. */
+export interface InFlight {
+  /** Applies a transaction of that leader, and answers the request that caused it, if any. */
+  onRecovered(proposal: Proposal): void;
+  takeUnanswered(): Unanswered;
+}
 
 export interface WriteSequencer {
   /** Whether request bodies must be kept for resubmission to another role. */
@@ -60,7 +66,7 @@ export interface WriteSequencer {
   sync(pending: PendingRequest, request: OpRequest): void;
   /** Checks whether the session of a reconnected client is alive; its password is verified. */
   revalidate(connection: ClientConnection, hi: number, lo: number, timeoutMs: number): void;
-  /** Adopts a session whose client was kept during a leadership transfer. */
+  /** Adopts a session whose client was kept during a change of leader. */
   keep(session: ClientSession): void;
   /** Records a request of the session; false if the request must not be answered. */
   touch(session: ClientSession, opcode: number): boolean;

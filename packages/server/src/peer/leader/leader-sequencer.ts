@@ -19,6 +19,7 @@ import {
 } from '@zabra/protocol';
 import { CurrentRequest, type OpRequest } from '../../ops/request.ts';
 import type { Hearing } from '../../zab/hearing.ts';
+import { MOVE_RECORD_XID } from '../../zab/move-record.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import type { CommitSink } from '../../zab/zab-host.ts';
 import type {
@@ -41,8 +42,8 @@ export interface Proposer {
   propose(proposal: Proposal): void;
   /** Calls back once everything proposed so far is committed. */
   sync(answer: () => void): void;
-  /** A session has moved from `owner`, a learner, to another server. */
-  onSessionMoved(owner: SessionOwner, hi: number, lo: number): void;
+  /** A session has moved away from `owner`, a learner. True if that learner needs a move record. */
+  onSessionMoved(owner: SessionOwner, hi: number, lo: number): boolean;
 }
 
 /** How many bytes a typical transaction adds to its request body. */
@@ -112,9 +113,15 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     this.#proposer.sync(() => this.#client.onSynced(pending));
   }
 
+  /** In an ensemble, the answer waits until the move record is committed. */
   revalidate(connection: ClientConnection, hi: number, lo: number, timeoutMs: number): void {
-    const valid = this.claim(this, hi, lo, timeoutMs);
-    this.#client.onRevalidated(connection, hi, lo, timeoutMs, valid);
+    const isClaimed = this.claim(this, hi, lo, timeoutMs);
+    const answer = (): void => {
+      const valid = isClaimed && this.#tracker.isAlive(hi, lo);
+      this.#client.onRevalidated(connection, hi, lo, timeoutMs, valid);
+    };
+    if (this.isAlone) answer();
+    else this.#proposer.sync(answer);
   }
 
   /** Assigns the session to `owner` if it is alive. */
@@ -129,8 +136,15 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     const before = this.#tracker.ownerOf(hi, lo);
     this.#tracker.setOwner(hi, lo, owner);
     if (owner !== this && (before === null || before === this)) this.#client.onSessionMoved(hi, lo);
-    else if (before !== null && before !== owner) this.#proposer.onSessionMoved(before, hi, lo);
+    else if (before !== null && before !== owner) this.#onMoved(before, hi, lo);
     return true;
+  }
+
+  /** A packet would be lost if this leader crashed, so the move is also logged (ADR 40). */
+  #onMoved(before: SessionOwner, hi: number, lo: number): void {
+    if (!this.#proposer.onSessionMoved(before, hi, lo)) return;
+    this.#own.set(hi, lo, MOVE_RECORD_XID, OpCode.error, NO_BODY, 0, 0, NO_IDENTITIES);
+    this.#order(this.#own, null, before);
   }
 
   /** No other server can have claimed it yet. It keeps its negotiated timeout. */

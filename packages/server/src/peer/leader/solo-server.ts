@@ -47,7 +47,7 @@ export class SoloServer implements Proposer {
     this.#proposals.sync(answer);
   }
 
-  onSessionMoved(): void {
+  onSessionMoved(): boolean {
     assert(false, 'A standalone server has no learners');
   }
 

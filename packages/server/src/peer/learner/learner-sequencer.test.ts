@@ -241,9 +241,9 @@ describe('a request from an attached observer', () => {
     bed.order.revalidateFor(HI, 1, 4000, () => undefined);
     bed.submit(2, 2, OpCode.sync);
     bed.order.revalidate(NOBODY, HI, 2, 4000);
-    const { syncs, revalidations } = bed.order.takeUnanswered();
+    const { requests, revalidations } = bed.order.takeUnanswered();
     assert.deepEqual(
-      [syncs.map(({ cxid }) => cxid), revalidations.map(({ lo }) => lo)],
+      [requests.map(({ cxid }) => cxid), revalidations.map(({ lo }) => lo)],
       [[2], [2]],
     );
   });

@@ -6,12 +6,14 @@
  * session revalidations are matched by session ID.
  */
 
-import { JuteWriter, OpCode, RingQueue } from '@zabra/protocol';
+import { JuteReader, JuteWriter, OpCode, RingQueue } from '@zabra/protocol';
+import { txnType } from '../../log/log-entry.ts';
 import type { ApplyResult } from '../../ops/apply-result.ts';
 import type { OpRequest } from '../../ops/request.ts';
 import { Since } from '../../zab/declaration.ts';
 import type { Learner } from '../../zab/learner/learner.ts';
 import { isOfSession } from '../../zab/learner/learner-traffic.ts';
+import { isMoveRecord } from '../../zab/move-record.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import type { CommitSink } from '../../zab/zab-host.ts';
 import type {
@@ -20,6 +22,7 @@ import type {
   PendingRequest,
 } from '../clients/client-connection.ts';
 import type {
+  InFlight,
   OrderClient,
   Revalidation,
   SessionId,
@@ -35,9 +38,9 @@ interface ObserverRevalidation extends SessionId {
   readonly answer: (valid: boolean) => void;
 }
 
-export class LearnerSequencer implements WriteSequencer, CommitSink {
+export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
   readonly keepsBodies: boolean;
-  /** Whether the leader is told which sessions were kept during a leadership transfer. */
+  /** Whether the leader is told which sessions were kept during a change of leader. */
   readonly claimsKept: boolean;
   readonly isReadOnly = false;
   readonly isAlone = false;
@@ -61,6 +64,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
   /** Sessions active since the last PING, as ID and timeout, in the format of the reply. */
   readonly #touches = new JuteWriter(256);
   #touched: ClientSession[] = [];
+  #lastPlace = 0;
 
   /** `leaderVersion` is 0 for an Apache leader, which never transfers leadership. */
   constructor(server: ServerContext, client: OrderClient, learner: Learner, leaderVersion: number) {
@@ -73,6 +77,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
 
   submit(pending: PendingRequest, request: OpRequest): void {
     // Queued before the packet leaves: a quick answer must find its request.
+    pending.place = ++this.#lastPlace;
     this.#forwarded.push(pending);
     this.#learner.forward(request);
   }
@@ -85,6 +90,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
   }
 
   sync(pending: PendingRequest, request: OpRequest): void {
+    pending.place = ++this.#lastPlace;
     this.#syncs.push(pending);
     this.#learner.forward(request);
   }
@@ -131,14 +137,11 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
     this.#addTouch(hi, lo, timeoutMs);
   }
 
-  /**
-   * The leader transferred leadership after its last commit, so any request still pending was never
-   * ordered.
-   */
+  /** Call once all surviving transactions of the leader are applied: the rest was never ordered. */
   takeUnanswered(): Unanswered {
+    const syncs = [...this.#syncs].filter((asked) => typeof asked !== 'function');
     return {
-      writes: [...this.#forwarded],
-      syncs: [...this.#syncs].filter((asked) => typeof asked !== 'function'),
+      requests: [...this.#forwarded, ...syncs].sort((a, b) => a.place - b.place),
       revalidations: this.#revalidations.filter(
         (asked): asked is Revalidation => !('answer' in asked),
       ),
@@ -201,7 +204,9 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
       this.#onCreated(result.sessionHi, result.sessionLo);
     }
     const head = this.#forwarded.peek();
-    if (head !== undefined && isAnswer(head, result)) {
+    if (isMoveRecord(result)) {
+      client.onSessionMoved(result.sessionHi, result.sessionLo);
+    } else if (head !== undefined && isAnswer(head, result)) {
       this.#forwarded.shift();
       client.onApplied(head, result);
     }
@@ -209,6 +214,22 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
       this.observers?.remove(result.sessionHi, result.sessionLo);
       client.onSessionClosed(result.sessionHi, result.sessionLo);
     }
+  }
+
+  /**
+   * If the leader ordered a write, it had received the syncs that were forwarded before it. They are
+   * answered first, so that the reads behind them do not see that write.
+   */
+  onRecovered(proposal: Proposal): void {
+    const head = this.#forwarded.peek();
+    if (head !== undefined && isAnswer(head, headerOf(proposal))) {
+      for (let sync = this.#syncs.peek(); sync !== undefined; sync = this.#syncs.peek()) {
+        if (typeof sync !== 'function' && sync.place > head.place) break;
+        this.#syncs.shift();
+        if (typeof sync !== 'function') this.#client.onSynced(sync);
+      }
+    }
+    this.onCommitted(proposal);
   }
 
   #onCreated(hi: number, lo: number): void {
@@ -222,11 +243,19 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
   }
 }
 
+type TxnHeader = Pick<ApplyResult, 'sessionHi' | 'sessionLo' | 'cxid' | 'type'>;
+
+function headerOf({ buffer, start, end }: Proposal): TxnHeader {
+  const r = new JuteReader().reset(buffer, start, end);
+  r.long();
+  return { sessionHi: r.hi, sessionLo: r.lo, cxid: r.int(), type: txnType(buffer, start) };
+}
+
 /**
  * Session expiry and upgrades produce transactions with cxid 0 and no waiting request. They must
  * not be matched to another request.
  */
-function isAnswer(request: PendingRequest, result: ApplyResult): boolean {
+function isAnswer(request: PendingRequest, result: TxnHeader): boolean {
   if (request.sessionLo !== result.sessionLo || request.sessionHi !== result.sessionHi)
     return false;
   if (request.cxid !== result.cxid) return false;

@@ -312,6 +312,9 @@ export class Learning extends RoleHost implements LearnerHost {
     if (this.#isBehindMaster && !this.order.claimsKept) {
       this.closeKept('the observer master cannot keep sessions across a leader change');
     }
+    if (clients.kept.isInElection && this.leaderVersion < Since.MOVE_RECORDS) {
+      this.closeKept('the new leader runs Apache ZooKeeper or an older Zabra');
+    }
     // Start this first, so that observers are not sent back the results of our clients' requests.
     this.#serveObservers(this.order, epoch);
     this.serveClients(this.order, epoch);
@@ -366,6 +369,17 @@ export class Learning extends RoleHost implements LearnerHost {
 
   get #isBehindMaster(): boolean {
     return this.masterSid !== this.learner.leaderSid;
+  }
+
+  /** The role has ended without a successor. Keeps the clients if that is safe (ADR 40). */
+  keepClients(): void {
+    const { order, learner } = this;
+    const { kept } = this.parts.clients;
+    if (order === null || kept.isHeld || this.server.config.keepClientsMs === 0) return;
+    // The leader does not see a session move between a follower's observers.
+    if (this.leaderVersion < Since.MOVE_RECORDS || this.#isBehindMaster) return;
+    if (this.campaign.hasOlderMember) return;
+    kept.keepThroughElection(order, learner.epoch, learner.watch.silentMs);
   }
 
   override unanswered(): Unanswered {

@@ -12,6 +12,7 @@ import {
   ServerState,
   SID_NONE,
 } from '@zabra/protocol';
+import { Since } from '../../zab/declaration.ts';
 import { ClaimedEpochs } from '../../zab/election/claimed-epochs.ts';
 import { ElectionMesh } from '../../zab/election/election-mesh.ts';
 import { FastLeaderElection } from '../../zab/election/fast-leader-election.ts';
@@ -52,6 +53,8 @@ export class Campaign implements ElectionHost, MeshHost {
   readonly #pending: PendingConfig;
   readonly #heldVotes: HeldVotes;
   readonly #candidacy: Candidacy;
+  /** By sid, the version that a member declared in its last vote. */
+  readonly #versions = new Map<number, number>();
   /** A member reported data, or this server has since become leader; see `takeStranger`. */
   #hasStrangerToCheck = false;
   /** A decision not yet acted on. A role never starts inside a call from the election. */
@@ -114,6 +117,12 @@ export class Campaign implements ElectionHost, MeshHost {
   get awaitsData(): boolean {
     const { config } = this.#parts.server;
     return !config.initializeMarker && this.memberSids.some((sid) => this.histories.hasData(sid));
+  }
+
+  /** Whether a member is known to run Apache ZooKeeper, or a Zabra without move records. */
+  get hasOlderMember(): boolean {
+    const isOlder = (sid: number) => (this.#versions.get(sid) ?? Infinity) < Since.MOVE_RECORDS;
+    return this.memberSids.some(isOlder);
   }
 
   get gapZxid(): number {
@@ -280,15 +289,16 @@ export class Campaign implements ElectionHost, MeshHost {
   }
 
   onNotification(sid: number, notification: Notification, declared: DeclaredVoter): void {
-    const { isZabra, pendingText, history, gapZxid } = declared;
+    const { version, pendingText, history, gapZxid } = declared;
     this.#pending.onHeard(sid);
     if (this.#election.looking) this.#learn(sid, notification, pendingText);
     if (this.memberSids.includes(sid)) {
+      this.#versions.set(sid, version);
       this.#candidacy.onHeard(sid, gapZxid);
       this.claimedEpochs.onVote(sid, notification);
       if (this.histories.onVote(sid, notification, history)) this.#onData();
     }
-    for (const heard of this.#countable({ sid, vote: notification, isZabra })) {
+    for (const heard of this.#countable({ sid, vote: notification, isZabra: version > 0 })) {
       this.#election.onNotification(heard.sid, heard.vote, heard.isZabra);
     }
   }

@@ -4,7 +4,6 @@
  * so that no state carries over from an earlier leader.
  */
 
-import { OpCode } from '@zabra/protocol';
 import type { Storage } from '../../log/storage.ts';
 import type { CommittedLog } from '../../zab/committed-log.ts';
 import type { MemberPace } from '../../zab/member-pace.ts';
@@ -93,8 +92,9 @@ export abstract class RoleHost implements CommitSink {
    */
   serveClients(order: WriteSequencer, epoch: number): void {
     const { kept } = this.parts.clients;
-    const isNext = epoch === kept.keptEpoch + 1;
-    if (kept.isKeeping && !isNext) this.closeKept('this server skipped an epoch');
+    if ((kept.isKeeping || kept.isInElection) && epoch !== kept.keptEpoch + 1) {
+      this.closeKept(`epoch ${epoch} does not directly follow epoch ${kept.keptEpoch}`);
+    }
     kept.serve(order);
   }
 
@@ -107,18 +107,13 @@ export abstract class RoleHost implements CommitSink {
     this.#onLeft(reason);
   }
 
-  /** Closes the clients that were kept during a leadership transfer. */
+  /** Closes the clients that were kept during the change of leader. */
   closeKept(why: string): void {
     if (this.parts.clients.kept.isHeld) this.parts.clients.closeAll(why);
   }
 
-  /**
-   * Applies a commit before serving starts. It cannot belong to a kept client, whose requests have
-   * not been ordered yet. Watches fire as usual.
-   */
+  /** Applies a commit before serving starts. */
   onCommitted(proposal: Proposal): void {
-    const result = this.server.apply(proposal);
-    if (result.type !== OpCode.closeSession) return;
-    this.parts.clients.requests.onSessionClosed(result.sessionHi, result.sessionLo);
+    this.parts.clients.kept.apply(proposal);
   }
 }

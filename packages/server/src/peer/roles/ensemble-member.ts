@@ -381,7 +381,8 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     const { appointment } = this.#parts.reconfiguration;
     // A client whose reconfiguration ends this role must still get its reply.
     const isGraceful = appointment !== null || this.#isGoing || this.#stopping;
-    if (!isHandedOver) this.#parts.clients.closeAll(reason, isGraceful);
+    const isKept = isHandedOver || (!isGraceful && this.#keepsClients(role));
+    if (!isKept) this.#parts.clients.closeAll(reason, isGraceful);
     if (appointment?.leaderSid === this.sid) this.#parts.quorumListener.open();
     if (hasServed && !this.#stopping) this.#parts.clients.awaitRole(now + CONNECT_WAIT_MS);
     this.#server.state.discardPending();
@@ -394,6 +395,15 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     } else if (!this.#isTruncating) {
       this.#settle();
     }
+  }
+
+  /** Whether clients wait for the next leader. They cannot if the state must be reloaded. */
+  #keepsClients(role: Leading | Learning): boolean {
+    if (this.#reloadAfterSettling || this.#server.isLoading || role.divergence !== null) {
+      return false;
+    }
+    if (role instanceof Learning) role.keepClients();
+    return this.#parts.clients.kept.isInElection;
   }
 
   #settle(): void {
@@ -409,8 +419,10 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
       this.#server.reload(() => this.#lookSoon());
       return;
     }
+    const { kept } = this.#parts.clients;
     for (const entry of this.#unapplied) {
-      state.replay(entry.buffer, entry.start, entry.end);
+      if (kept.isInElection) kept.apply(entry);
+      else state.replay(entry.buffer, entry.start, entry.end);
       committedLog.add(entry);
     }
     this.#unapplied = [];

@@ -7,11 +7,17 @@ import { counterOf, epochOf } from '@zabra/protocol';
 import type { DiskRequest } from '../../log/disk.ts';
 import type { PeerStatus, Role } from '../../peer/api/peer-status.ts';
 import type { Exit } from '../../peer/api/ready.ts';
-import { ELECTION_PORTS, OBSERVER_MASTER_PORT, QUORUM_PORTS } from '../world/member-config.ts';
+import {
+  CLIENT_PORT,
+  ELECTION_PORTS,
+  OBSERVER_MASTER_PORT,
+  QUORUM_PORTS,
+} from '../world/member-config.ts';
 import type { Endpoint } from '../world/sim-net.ts';
 import { Configurations } from './configurations.ts';
 import { Durability } from './durability.ts';
 import { ElectionWire } from './election-wire.ts';
+import { Leaderless } from './leaderless.ts';
 import { Ledger } from './ledger.ts';
 import { QuorumWire } from './quorum-wire.ts';
 import { Sessions } from './sessions.ts';
@@ -24,6 +30,7 @@ export class Checkers {
   readonly sessions: Sessions;
   readonly #quorumWire: QuorumWire;
   readonly #electionWire: ElectionWire;
+  readonly #leaderless = new Leaderless();
   /** By sid: the number of processes so far, and the last zxid checked. */
   readonly #lives = new Map<number, number>();
   readonly #seenZxids = new Map<number, number>();
@@ -90,6 +97,9 @@ export class Checkers {
 
   onSent(from: Endpoint, sidOf: (host: string) => number, bytes: Uint8Array): void {
     const { port } = from.connection.acceptor;
+    if (port === CLIENT_PORT && from === from.connection.acceptor) {
+      this.#leaderless.onSentToClient(sidOf(from.host), bytes);
+    }
     // Traffic to and from non-members is not checked.
     if (Number.isNaN(sidOf(from.host)) || Number.isNaN(sidOf(from.other.host))) return;
     const isQuorum = QUORUM_PORTS.some((one) => one === port) || port === OBSERVER_MASTER_PORT;
@@ -104,6 +114,7 @@ export class Checkers {
     const { digestMismatchCount, role } = status;
     if (role !== 'looking' && this.#roles.get(sid) === 'looking') this.electionCount++;
     this.#roles.set(sid, role);
+    this.#leaderless.onTurnEnd(sid, status);
     this.#onApplied(sid, status);
     this.#onClaimed(sid, status.configVersion);
     expectThat(

@@ -24,6 +24,7 @@ import {
   type Stat,
   zxidToHex,
 } from '@zabra/protocol';
+import { MOVE_RECORD_XID } from '../../zab/move-record.ts';
 import type { LocalSessionsPlan } from '../world/plan.ts';
 import type { Configurations } from './configurations.ts';
 import type { DurableHistory } from './durable-history.ts';
@@ -209,6 +210,7 @@ export class Ledger {
   #expectFirst({ zxid, session, header: { type, cxid } }: Txn): void {
     // Transactions that the server generates have no identifying cxid.
     if (type === OpCode.createSession || type === OpCode.closeSession) return;
+    if (cxid === MOVE_RECORD_XID) return;
     const key = `${session}/${cxid}`;
     expectThat(!this.#met.has(key), ONCE, () => `${zxidToHex(zxid)} repeats ${key}`);
     this.#met.add(key);

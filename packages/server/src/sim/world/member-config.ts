@@ -147,6 +147,7 @@ export function peerConfig(
     leaderServes: plan.leaderServes,
     electionConnectTimeoutMs: 5000,
     failureDetectionMs: plan.failureDetectionMs,
+    keepClientsMs: 1000,
     zxidsPerEpoch: plan.zxidsPerEpoch,
     quorumListenOnAllIps: false,
     observerMasterPort: plan.hasObserverMasters ? OBSERVER_MASTER_PORT : 0,

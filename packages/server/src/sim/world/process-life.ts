@@ -224,11 +224,12 @@ export class ProcessLife<M extends Machine> {
       this.#closedHere(link);
       return;
     }
-    if (output.bytes.position > 0) {
+    const maySend = output.isWithheld !== true;
+    if (maySend && output.bytes.position > 0) {
       endpoint.send(output.bytes.toBytes());
       output.bytes.reset();
     }
-    if (output.closeAfterFlush) {
+    if (maySend && output.closeAfterFlush) {
       endpoint.endGently();
       this.#closedHere(link);
       return;

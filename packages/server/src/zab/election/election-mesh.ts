@@ -288,7 +288,7 @@ export class ElectionMesh implements ElectionPeerOwner {
     const history = version >= Since.TOLD_HISTORY ? { since: r.zxid(), id: r.number() } : null;
     const gapZxid = version >= Since.DIGEST_CHECK ? r.zxid() : 0;
     this.#host.onNotification(peer.sid, notification, {
-      isZabra: version > 0,
+      version,
       pendingText: pendingText ?? '',
       history: r.failed ? null : history,
       gapZxid: r.failed ? 0 : gapZxid,

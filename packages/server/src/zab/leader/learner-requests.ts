@@ -68,12 +68,10 @@ export class LearnerRequests {
         this.#onPing(handler, packet);
         return;
       case PacketType.REQUEST:
-        if (packet.start >= 0 && this.#handOver?.isDraining === true) {
-          this.#handOver.defer(handler, packet);
-        } else this.#onRequest(handler, packet);
+        if (!this.#defers(handler, packet)) this.#onRequest(handler, packet);
         return;
       case PacketType.REVALIDATE:
-        this.#onRevalidate(handler, packet);
+        if (!this.#defers(handler, packet)) this.#onRevalidate(handler, packet);
         return;
       case OwnPacket.KEPT_SESSION:
         this.#onKeptSession(handler, packet);
@@ -95,6 +93,13 @@ export class LearnerRequests {
           `${handler.sid} sent ${packetName(type)}: ignored`,
         );
     }
+  }
+
+  /** Queues a packet that may cause a proposal, while a leadership transfer allows none. */
+  #defers(handler: LearnerHandler, packet: Packet): boolean {
+    if (packet.start < 0 || this.#handOver?.isDraining !== true) return false;
+    this.#handOver.defer(handler, packet);
+    return true;
   }
 
   #onHeadroom(handler: LearnerHandler, { buffer, start, end }: Packet): void {

@@ -88,7 +88,7 @@ describe('an observer that connects to a follower', () => {
     const rig = new MasterRig();
     const link = rig.hello(1);
     assert.deepEqual(link.take(), [
-      'LEADERINFO 200000000 000100005a414252000000060000000000000000',
+      'LEADERINFO 200000000 000100005a414252000000070000000000000000',
     ]);
     rig.ackEpoch(link, START + 1);
     assert.deepEqual(link.take(), [
