@@ -67,6 +67,8 @@ export interface Identity {
 const STANDALONE_SID = 1;
 /** Minimum number of snapshots that purging keeps. */
 export const SNAP_RETAIN_MIN = 3;
+/** Bounds the time that a restart spends replaying the log. */
+const REPLAYED_ENTRIES_MAX = 3_000_000;
 const SNAP_COUNT_MIN = 2;
 const READ_ONLY_AFTER_MS_MIN = 2000;
 const KIB = 1024;
@@ -193,6 +195,7 @@ function peerConfig(
     authentication: identity.security.authentication,
     quorumAuth: identity.security.quorumAuth,
     snapCount: Math.max(SNAP_COUNT_MIN, values.get('snapCount')),
+    ...(values.has('snapCount') ? {} : { snapCountMax: REPLAYED_ENTRIES_MAX }),
     snapSizeLimitBytes: values.get('snapSizeLimitInKb') * KIB,
     txnLogSizeLimitBytes: values.get('txnLogSizeLimitInKb') * KIB,
     preAllocBytes: values.get('preAllocSize') * KIB,

@@ -16,7 +16,7 @@
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
 import { type CursorOwner, LogCursor } from './log-cursor.ts';
 import type { StorageParts } from './storage-parts.ts';
-import { listSegments, type NamedFile, plausibleSnapshots, surveyDirectories } from './survey.ts';
+import { listSegments, type NamedFile, newestSnapshotBytes } from './survey.ts';
 
 export class LogHistory implements CursorOwner {
   readonly #parts: StorageParts;
@@ -81,19 +81,13 @@ export class LogHistory implements CursorOwner {
 
   #isWorthIt(behind: readonly NamedFile[]): boolean {
     const { reader } = this.#parts.port;
-    const limitBytes = Math.trunc(this.#snapshotBytes() * this.#parts.options.snapshotSizeFactor);
+    const limitBytes = Math.trunc(
+      newestSnapshotBytes(reader) * this.#parts.options.snapshotSizeFactor,
+    );
     // As in Apache, 0 means unlimited.
     if (limitBytes === 0) return true;
     let bytes = 0;
     for (const { name } of behind) bytes += Math.max(0, reader.sizeBytes('log', name));
     return bytes <= limitBytes;
-  }
-
-  /** Returns the size of the newest snapshot, or 0 if there is none. */
-  #snapshotBytes(): number {
-    const { reader } = this.#parts.port;
-    const { snapshots } = surveyDirectories(reader);
-    const newest = plausibleSnapshots(reader, snapshots, 1)[0];
-    return newest === undefined ? 0 : Math.max(0, reader.sizeBytes('snap', newest.name));
   }
 }

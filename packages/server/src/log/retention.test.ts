@@ -142,6 +142,28 @@ test('Storage does not purge the snapshot that it had to fall back to', () => {
   assert.deepEqual(last.ledger.entries, host.appended);
 });
 
+function triggerOf(options: ConstructorParameters<typeof SnapshotTrigger>[0], seed = 1) {
+  return new SnapshotTrigger(options, new Prng(seed), () => 10_000);
+}
+
+test('SnapshotTrigger waits until the log is as large as the last snapshot, within bounds', () => {
+  for (const [entryBytes, least, most] of [
+    [1000, 51, 100],
+    [20, 251, 500],
+    [1, 501, 1000],
+  ] as const) {
+    for (let seed = 0; seed < 50; seed++) {
+      const trigger = triggerOf(
+        { snapCount: 100, snapCountMax: 1000, snapSizeLimitBytes: 0 },
+        seed,
+      );
+      let count = 1;
+      while (!trigger.onAppend(count * entryBytes)) count++;
+      assert.ok(count >= least && count <= most, `${entryBytes} B: ${count}`);
+    }
+  }
+});
+
 test('SnapshotTrigger fires within its count and size limits, and never earlier', () => {
   for (const [snapCount, least, most] of [
     [100, 51, 100],
@@ -150,14 +172,14 @@ test('SnapshotTrigger fires within its count and size limits, and never earlier'
     [3, 2, 2],
   ] as const) {
     for (let seed = 0; seed < 200; seed++) {
-      const trigger = new SnapshotTrigger(snapCount, -1, new Prng(seed));
+      const trigger = triggerOf({ snapCount, snapSizeLimitBytes: -1 }, seed);
       let count = 1;
       while (!trigger.onAppend(0)) count++;
       assert.ok(count >= least && count <= most, `${snapCount}: ${count}`);
     }
   }
-  const trigger = new SnapshotTrigger(1_000_000, 1 << 20, new Prng(1));
+  const trigger = triggerOf({ snapCount: 1_000_000, snapSizeLimitBytes: 1 << 20 });
   assert.equal(trigger.onAppend(1 << 19), false);
   assert.equal(trigger.onAppend(1 << 20), true);
-  assert.equal(new SnapshotTrigger(10, 0, new Prng(1)).onAppend(makeZxid(1, 0)), false);
+  assert.equal(triggerOf({ snapCount: 10, snapSizeLimitBytes: 0 }).onAppend(makeZxid(1, 0)), false);
 });

@@ -1,29 +1,39 @@
 /**
- * SnapshotTrigger: decides when to roll the log and take a snapshot (storage-and-config.md 4.4).
- * The threshold is between 50% and 100% of `snapCount` entries, or between 50% and 100% of a byte
- * limit. The threshold is chosen at random each time, so that the members of an ensemble do not all
- * write snapshots at once.
+ * Decides when to roll the log and take a snapshot (storage-and-config.md 4.4). A snapshot is due
+ * after `snapCount` entries or at a byte limit. If `snapCountMax` is higher than `snapCount`, the
+ * snapshot also waits until the log is as large as the previous snapshot, so that a large tree is
+ * not rewritten constantly. Each threshold is reduced at random by up to 50%, so that the members
+ * of an ensemble do not all write snapshots at once.
  */
 
 import type { Prng } from '@zabra/protocol';
+import type { StorageOptions } from './storage-types.ts';
 
 const SNAP_COUNT_MIN = 2;
 /** Random numbers are below 2^32, so sizes are drawn in units of this many bytes. */
 const SIZE_UNIT_BYTES = 1024;
 
+type TriggerOptions = Pick<StorageOptions, 'snapCount' | 'snapCountMax' | 'snapSizeLimitBytes'>;
+
 export class SnapshotTrigger {
   readonly #snapCount: number;
+  readonly #snapCountMax: number;
   /** 0 or less disables the size limit. */
   readonly #sizeLimitBytes: number;
   readonly #prng: Prng;
+  readonly #newestSnapshotBytes: () => number;
   #entryLimit = 0;
   #byteLimit = 0;
   #entries = 0;
+  /** The size of the newest snapshot; -1 until it is needed. */
+  #snapshotBytes = -1;
 
-  constructor(snapCount: number, sizeLimitBytes: number, prng: Prng) {
-    this.#snapCount = Math.max(SNAP_COUNT_MIN, snapCount);
-    this.#sizeLimitBytes = sizeLimitBytes;
+  constructor(options: TriggerOptions, prng: Prng, newestSnapshotBytes: () => number) {
+    this.#snapCount = Math.max(SNAP_COUNT_MIN, options.snapCount);
+    this.#snapCountMax = options.snapCountMax ?? 0;
+    this.#sizeLimitBytes = options.snapSizeLimitBytes;
     this.#prng = prng;
+    this.#newestSnapshotBytes = newestSnapshotBytes;
     this.reset();
   }
 
@@ -33,12 +43,18 @@ export class SnapshotTrigger {
     this.#entries = entries;
     this.#entryLimit = half + this.#prng.below(half);
     this.#byteLimit = this.#drawByteLimit();
+    this.#snapshotBytes = -1;
   }
 
   /** Counts one entry. `fileBytes` is the padded size of the log files since the last `reset`. */
   onAppend(fileBytes: number): boolean {
     this.#entries++;
-    return this.#entries > this.#entryLimit || fileBytes > this.#byteLimit;
+    if (fileBytes > this.#byteLimit) return true;
+    if (this.#entries <= this.#entryLimit) return false;
+    const part = this.#entryLimit / this.#snapCount;
+    if (this.#entries > this.#snapCountMax * part) return true;
+    if (this.#snapshotBytes < 0) this.#snapshotBytes = this.#newestSnapshotBytes();
+    return fileBytes > this.#snapshotBytes * part;
   }
 
   #drawByteLimit(): number {

@@ -18,6 +18,8 @@ export interface StorageOptions {
   readonly preAllocBytes: number;
   /** The most entries before the log rolls and a snapshot is due; at least 2. */
   readonly snapCount: number;
+  /** Up to this many entries, a snapshot waits until the log is as large as the previous one. */
+  readonly snapCountMax?: number | undefined;
   /** The total log size that has the same effect; 0 or less disables it. */
   readonly snapSizeLimitBytes: number;
   /** The file size at which the log rolls without a snapshot; 0 or less disables it. */

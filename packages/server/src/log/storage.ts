@@ -42,6 +42,7 @@ import {
   type TreeDigest,
 } from './storage-types.ts';
 import { StorageWork } from './storage-work.ts';
+import { newestSnapshotBytes } from './survey.ts';
 import { TxnLog } from './txn-log.ts';
 import { type Checkpoint, type HistoryOrigin, Watermark } from './watermark.ts';
 
@@ -87,7 +88,7 @@ export class Storage {
   ) {
     const port = new DiskPort(reader, submit);
     const watermark = new Watermark(port, options.forceSync);
-    const trigger = new SnapshotTrigger(options.snapCount, options.snapSizeLimitBytes, prng);
+    const trigger = new SnapshotTrigger(options, prng, () => newestSnapshotBytes(reader));
     const txnLog = new TxnLog(port, watermark, options, trigger);
     this.#port = port;
     this.#watermark = watermark;

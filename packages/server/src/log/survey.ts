@@ -172,3 +172,9 @@ function namedFiles(names: readonly string[], zxidOf: (name: string) => number):
     .filter((file) => file.zxid !== ZXID_NONE)
     .sort((a, b) => a.zxid - b.zxid);
 }
+
+/** Returns the size of the newest snapshot, or 0 if there is none. */
+export function newestSnapshotBytes(reader: DiskReader): number {
+  const [newest] = plausibleSnapshots(reader, surveyDirectories(reader).snapshots, 1);
+  return newest === undefined ? 0 : Math.max(0, reader.sizeBytes('snap', newest.name));
+}

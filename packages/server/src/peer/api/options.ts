@@ -61,6 +61,7 @@ export function storageOptions(config: PeerConfig, listener: StorageListener): S
     isLogDirectorySeparate: config.dataDir !== config.dataLogDir,
     preAllocBytes: config.preAllocBytes,
     snapCount: config.snapCount,
+    snapCountMax: config.snapCountMax,
     snapSizeLimitBytes: config.snapSizeLimitBytes,
     txnLogSizeLimitBytes: config.txnLogSizeLimitBytes,
     forceSync: config.forceSync,

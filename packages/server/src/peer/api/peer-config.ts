@@ -73,6 +73,8 @@ export interface PeerConfig {
   /** SASL between servers; null is none. */
   readonly quorumAuth: QuorumAuthConfig | null;
   readonly snapCount: number;
+  /** Absent if `snapCount` is set explicitly; see `StorageOptions`. */
+  readonly snapCountMax?: number;
   readonly snapSizeLimitBytes: number;
   /** Size at which a log file rolls without a snapshot; 0 is off. */
   readonly txnLogSizeLimitBytes: number;
