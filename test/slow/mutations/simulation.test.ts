@@ -35,14 +35,17 @@ function mutatedCopy(mutation: Mutation): string {
 }
 
 /** Runs seeds in a process of its own until one fails; null when none does. */
-function hunt(root: string, { seeds, firstSeed = 1, hasDamage }: Mutation): Found | null {
+function hunt(root: string, mutation: Mutation): Found | null {
+  const { seeds, firstSeed = 1, hasDamage, hasCrashes } = mutation;
+  const plans = pathToFileURL(path.join(root, 'dist/sim/quiet-plan.test-kit.js')).href;
   const simulation = pathToFileURL(path.join(root, 'dist/sim/simulation.js')).href;
   const name = hasDamage === true ? 'simulateDamage' : 'simulate';
   const script = `
     import { ${name} as simulate } from ${JSON.stringify(simulation)};
+    import { crashingPlan } from ${JSON.stringify(plans)};
     let found = null;
     for (let seed = ${firstSeed}; seed < ${firstSeed + seeds} && found === null; seed++) {
-      const { failure } = simulate(seed, null);
+      const { failure } = simulate(seed, null${hasCrashes === true ? ', crashingPlan(seed)' : ''});
       if (failure !== null) found = { seed, property: failure.property };
     }
     process.stdout.write(JSON.stringify(found));

@@ -13,6 +13,8 @@ import {
 } from '@zabra/client/session';
 import { ErrorCode, errorName, utf8Decode } from '@zabra/protocol';
 import { createRequest, Drill, setRequest } from './drill.test-kit.ts';
+import { crashingPlan } from './quiet-plan.test-kit.ts';
+import { simulate } from './simulation.ts';
 import type { Plan } from './world/plan.ts';
 
 const OK = errorName(ErrorCode.OK);
@@ -82,6 +84,13 @@ describe('pipelining clients of the other members lose no request', () => {
         }
       }
     });
+  }
+});
+
+it('no guarantee breaks when members crash again and again, also during elections', () => {
+  const seeds = process.env['ZABRA_NIGHT'] === '1' ? 2000 : 20;
+  for (let seed = 1; seed <= seeds; seed++) {
+    assert.equal(simulate(seed, null, crashingPlan(seed)).failure, null, `seed ${seed}`);
   }
 });
 

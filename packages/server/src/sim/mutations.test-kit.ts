@@ -20,6 +20,8 @@ export interface Mutation {
   readonly firstSeed?: number;
   /** The seeds are those with disk damage. */
   readonly hasDamage?: true;
+  /** The seeds run with `crashingPlan`. */
+  readonly hasCrashes?: true;
 }
 
 export const SEEDS_QUICK = 400;
@@ -168,6 +170,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'false',
     property: /^A request takes effect at most once|^A write returns what it did/,
     seeds: SEEDS_QUICK,
+    hasCrashes: true,
   },
   {
     rule: 'A member without a leader answers no pings of kept clients',
@@ -180,6 +183,7 @@ export const MUTATIONS: readonly Mutation[] = [
     }`,
     property: /^A server without a leader answers no pings/,
     seeds: SEEDS_QUICK,
+    hasCrashes: true,
   },
   {
     rule: 'Replies wait until the new leader has committed their transactions',
@@ -188,6 +192,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'false',
     property: /./,
     seeds: SEEDS_QUICK,
+    hasCrashes: true,
   },
   {
     rule: 'A history is continuous across epochs',

@@ -2,8 +2,8 @@
  * Nemesis: injects faults into random servers and connections at random times during a simulation
  * run. The plan of the simulation run determines which faults are allowed. Every fault heals after
  * a while: a crashed server restarts, a partition ends. The timing does not depend on what the
- * servers are doing. There is one exception: some crashes are timed to occur while a server
- * creates, renames, truncates or removes a file.
+ * servers are doing. There are two exceptions: some crashes are timed to occur while a server
+ * creates, renames, truncates or removes a file, and a plan may aim crashes at the leader.
  */
 
 import type { Prng } from '@zabra/protocol';
@@ -24,14 +24,16 @@ const PAUSE_US_MAX = 2_000_000;
 const JUMP_MS_MAX = 10_000;
 /** A crash triggered by a disk request occurs within this time. */
 const DISK_CRASH_US_MAX = 5000;
+const SECOND_CRASH_US_MAX = 60_000;
 
 type Fault = keyof FaultWeights;
 
-/** Faults that depend on what all disks hold. */
-type DiskFaults<M extends Machine> = Record<
-  'loseVolume' | 'damage',
-  (server: SimServer<M>) => void
->;
+/** What the nemesis cannot do or know by itself. */
+interface Members<M extends Machine> {
+  loseVolume(server: SimServer<M>): void;
+  damage(server: SimServer<M>): void;
+  isLeader(server: SimServer<M>): boolean;
+}
 
 export class Nemesis<M extends Machine> {
   readonly counts = { killCount: 0, powerCutCount: 0, stopCount: 0, partitionCount: 0 };
@@ -41,7 +43,7 @@ export class Nemesis<M extends Machine> {
   readonly #plan: Plan;
   readonly #servers: readonly SimServer<M>[];
   readonly #trace: Trace;
-  readonly #disks: DiskFaults<M>;
+  readonly #members: Members<M>;
   readonly #faults: Fault[] = [];
   /** Down, and to be started again. */
   readonly #returning = new Set<SimServer<M>>();
@@ -52,7 +54,7 @@ export class Nemesis<M extends Machine> {
     plan: Plan,
     servers: readonly SimServer<M>[],
     trace: Trace,
-    disks: DiskFaults<M>,
+    members: Members<M>,
   ) {
     this.#clock = world.clock;
     this.#net = world.net;
@@ -60,7 +62,7 @@ export class Nemesis<M extends Machine> {
     this.#plan = plan;
     this.#servers = servers;
     this.#trace = trace;
-    this.#disks = disks;
+    this.#members = members;
     for (const [fault, weight] of Object.entries(plan.faults) as [Fault, number][]) {
       for (let count = 0; count < weight; count++) this.#faults.push(fault);
     }
@@ -70,6 +72,7 @@ export class Nemesis<M extends Machine> {
     this.#isActive = true;
     this.#injectLater();
     this.#handOverLater();
+    this.#crashLeaderLater();
   }
 
   /** Stops injecting faults and restarting servers. */
@@ -81,7 +84,7 @@ export class Nemesis<M extends Machine> {
   onEnded(server: SimServer<M>): void {
     if (!this.#isActive || this.#returning.has(server)) return;
     this.#returning.add(server);
-    this.#clock.after(1 + this.#prng.below(BROKEN_US_MAX), () => {
+    this.#clock.after(1 + this.#prng.below(this.#brokenUsMax), () => {
       this.#returning.delete(server);
       if (this.#isActive) server.start();
     });
@@ -146,7 +149,7 @@ export class Nemesis<M extends Machine> {
         return this.#strandOne();
       case 'loseVolume':
       case 'damage':
-        return this.#disks[fault](server);
+        return this.#members[fault](server);
     }
   }
 
@@ -163,6 +166,28 @@ export class Nemesis<M extends Machine> {
         sayWord(this.#net, host, CLIENT_PORT, isYield ? 'ydld' : 'rqld');
       }
       this.#handOverLater();
+    });
+  }
+
+  get #brokenUsMax(): number {
+    return this.#plan.leaderCrashEveryUs || BROKEN_US_MAX;
+  }
+
+  /** Sometimes another server crashes too, during the election or the synchronization. */
+  #crashLeaderLater(): void {
+    const { leaderCrashEveryUs } = this.#plan;
+    if (leaderCrashEveryUs === 0) return;
+    this.#clock.after(this.#prng.below(2 * leaderCrashEveryUs) + 1, () => {
+      if (!this.#isActive) return;
+      this.#crashLeaderLater();
+      const leader = this.#servers.find((server) => this.#members.isLeader(server));
+      if (leader === undefined) return;
+      if (this.#prng.chance(1, 4)) this.#cutPower(leader);
+      else this.#kill(leader);
+      if (!this.#prng.chance(1, 4)) return;
+      this.#clock.after(this.#prng.below(SECOND_CRASH_US_MAX), () => {
+        if (this.#isActive) this.#kill(this.#prng.pick(this.#servers));
+      });
     });
   }
 
@@ -206,7 +231,7 @@ export class Nemesis<M extends Machine> {
 
   #blockForAWhile(ways: readonly [string, string][]): void {
     for (const [from, to] of ways) this.#net.block(from, to);
-    this.#clock.after(this.#prng.below(BROKEN_US_MAX) + 1, () => {
+    this.#clock.after(this.#prng.below(this.#brokenUsMax) + 1, () => {
       for (const [from, to] of ways) this.#net.unblock(from, to);
     });
   }
@@ -214,7 +239,7 @@ export class Nemesis<M extends Machine> {
   #clog(from: string, to: string): void {
     this.#trace.line('network', `slow from ${from} to ${to}`);
     this.#net.clog(from, to, this.#prng.below(CLOG_US_MAX) + 1);
-    this.#clock.after(this.#prng.below(BROKEN_US_MAX) + 1, () => this.#net.clog(from, to, 0));
+    this.#clock.after(this.#prng.below(this.#brokenUsMax) + 1, () => this.#net.clog(from, to, 0));
   }
 
   #cutSome(): void {

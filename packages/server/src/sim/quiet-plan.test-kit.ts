@@ -1,7 +1,6 @@
-/**
- * QuietPlan: three voters in a world without faults, for scenarios and for tests.
- */
+/** Plans for scenarios and tests. The quiet plan has three voters and no faults. */
 
+import { Prng } from '@zabra/protocol';
 import { MAJORITIES } from './world/hierarchy.ts';
 import { HEALTHY_DISK, HEALTHY_NET, HEALTHY_PACE, type Plan } from './world/plan.ts';
 
@@ -46,6 +45,7 @@ export const QUIET_PLAN: Plan = {
   scrubIntervalMs: 0,
   isLogSeparate: false,
   diverges: false,
+  leaderCrashEveryUs: 0,
   handOverEveryUs: 0,
   crashAtDiskOneIn: 0,
   net: HEALTHY_NET,
@@ -68,3 +68,29 @@ export const QUIET_PLAN: Plan = {
   quorumSasl: false,
   readOnlyAfterMs: -1,
 };
+
+/** Frequent crashes of the leader and during elections, with sessions that can outlast them. */
+export function crashingPlan(seed: number): Plan {
+  const prng = new Prng(seed);
+  // Idle clients ping.
+  const operationsPerSecond = prng.pick([3, 100, 100, 300]);
+  return {
+    ...QUIET_PLAN,
+    voterCount: prng.pick([3, 3, 5]),
+    observerCount: prng.pick([0, 0, 1]),
+    localSessions: prng.pick(['none', 'none', 'upgrading'] as const),
+    failureDetectionMs: 200,
+    faultsUs: 3_000_000,
+    leaderCrashEveryUs: 250_000,
+    handOverEveryUs: prng.pick([0, 0, 400_000]),
+    faultEveryUs: 1_000_000,
+    faults: { ...QUIET_PLAN.faults, isolate: 1, oneWay: 1, clog: 1, cut: 1, strand: 2 },
+    disk: { ...HEALTHY_DISK, syncUsMin: 1000, syncUsMax: 15_000 },
+    workload: {
+      ...QUIET_PLAN.workload,
+      operationsPerSecond,
+      sessionTimeoutMs: 1500,
+      sessionEndOneIn: prng.pick([0, 50]),
+    },
+  };
+}

@@ -112,7 +112,12 @@ class Simulation {
     const loseVolume = (server: SimServer<Peer>): void => ensemble.loseVolume(server);
     this.#damager = new Damager(ensemble, fates.prng, this.#trace);
     const damage = (server: SimServer<Peer>): void => this.#damager.inject(server);
-    this.#nemesis = new Nemesis(fates, plan, servers, this.#trace, { loseVolume, damage });
+    const isLeader = ({ machine }: SimServer<Peer>) => machine?.status().role === 'leader';
+    this.#nemesis = new Nemesis(fates, plan, servers, this.#trace, {
+      loseVolume,
+      damage,
+      isLeader,
+    });
     ensemble.listener = {
       onSubmitted: (server, request) => this.#nemesis.onSubmitted(server, request),
       onEnded: (server) => {

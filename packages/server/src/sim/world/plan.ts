@@ -74,6 +74,8 @@ export function drawPlan(prng: Prng) {
     /** Mean time between two faults; 0 for a run without any. */
     faultEveryUs: prng.pick([150_000, 400_000, 800_000, 2_000_000]),
     faults: drawFaults(prng),
+    /** Mean time between crashes of the leader; 0 for none. If set, faults heal within it. */
+    leaderCrashEveryUs: 0,
     /** Mean time between leadership transfer commands; 0 for none. */
     handOverEveryUs: prng.pick([0, 0, 150_000, 500_000, 2_000_000]),
     /** One request in this many that changes names or lengths of files meets a crash; 0: none. */
