@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 06af4fccde4e7635
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 7c74969651eebc62
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -438,6 +438,7 @@ spec:
         - --domain=my-zookeeper-headless.default.svc.cluster.local
         - --secure-port=2281
         - --timeout=4m
+        - --former-replicas=0
         env:
         - name: ZABRA_FIRST_ORDINAL
           value: "0"

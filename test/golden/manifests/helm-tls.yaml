@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources 06af4fccde4e7635
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources 7c74969651eebc62
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -505,6 +505,7 @@ spec:
         - --domain=my-zookeeper-headless.default.svc.cluster.local
         - --secure-port=2281
         - --timeout=4m
+        - --former-replicas=0
         env:
         - name: CLIENT_JVMFLAGS
           value: -Dzookeeper.client.secure=true -Dzookeeper.ssl.keyStore.location=/etc/zookeeper/tls/tls-combined.pem

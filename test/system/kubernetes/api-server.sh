@@ -180,6 +180,9 @@ says 'an existing claim is not replaced by an emptyDir' 'on the claim own' 'upgr
   '--set replicaCount=1,persistence.enabled=false'
 says 'a misspelt source range is refused' 'would restrict nothing' 'install t' \
   '--set service.loadBalancerSourceRange={10.0.0.0/8}'
+claim data-left-zookeeper-2
+says 'old claims beside a new ensemble are refused' 'could start a second ensemble' 'install left' \
+  '--set replicaCount=1'
 claim data-old-zookeeper-1
 says 'a claim from a larger size stops a takeover' 'could start a second ensemble' 'install old' \
   "-f $CHART/values-bitnami.yaml"

@@ -61,6 +61,9 @@
 {{- range $mounts }}{{ $isMounted = or $isMounted (hasPrefix (print (clean .) "/") (print $path "/")) }}{{ end -}}
 {{- if not $isMounted }}{{ fail (printf "extraConfig puts data into %s, which is not on a volume. Use the value dataLogDir, or mount a volume there" $path) }}{{ end -}}
 {{- end -}}
+{{- range $name, $value := omit $values.persistence "existingClaim" -}}
+{{- if and $value (regexMatch "(?i)claim|path" $name) }}{{ fail (printf "persistence.%s is not implemented, and the servers would start on other files. See values.yaml" $name) }}{{ end -}}
+{{- end -}}
 {{- range $key := list "service" "externalAccess" -}}
 {{- $service := get $values $key | default dict -}}
 {{- range $name, $value := omit $service "loadBalancerSourceRanges" -}}
@@ -152,15 +155,18 @@
 {{- end -}}
 {{- end -}}
 
-{{- /* Their volumes have data and no member list. Pods on old ones could later elect each other. */ -}}
+{{- /* Pods on old volumes could later elect each other: on Bitnami's, or beside a new ensemble. */ -}}
 {{- define "zookeeper.checkLeftClaims" -}}
 {{- $live := include "zookeeper.liveSet" . | fromYaml -}}
 {{- $isTheirs := or (not $live) (hasKey (include "zookeeper.liveVariables" . | fromYaml) "ZOO_SERVERS") -}}
-{{- if and $isTheirs (eq (include "zookeeper.layout" .) "bitnami") -}}
 {{- $prefix := printf "data-%s-" (include "zookeeper.fullname" .) -}}
+{{- $first := int (include "zookeeper.firstOrdinal" .) -}}
+{{- $size := int .Values.replicaCount -}}
+{{- $isNew := and (not $live) $size (not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (print $prefix $first))) -}}
+{{- if or $isNew (and $isTheirs (eq (include "zookeeper.layout" .) "bitnami")) -}}
 {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items -}}
 {{- $ordinal := trimPrefix $prefix .metadata.name -}}
-{{- if and (hasPrefix $prefix .metadata.name) (regexMatch "^[0-9]+$" $ordinal) (ge (atoi $ordinal) (int $.Values.replicaCount)) -}}
+{{- if and (hasPrefix $prefix .metadata.name) (regexMatch "^[0-9]+$" $ordinal) (ge (atoi $ordinal) (add $first $size)) -}}
 {{- fail (printf "The claim %s belongs to no pod of replicaCount=%d, and its old data could start a second ensemble. Correct replicaCount, or delete the claim" .metadata.name (int $.Values.replicaCount)) -}}
 {{- end -}}
 {{- end -}}

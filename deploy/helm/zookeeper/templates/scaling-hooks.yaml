@@ -37,7 +37,7 @@ render without a cluster need two names; for them, even a list is empty. */}}
 {{- $isOffline := empty (lookup "v1" "ConfigMap" .Release.Namespace "") }}
 {{- range list
   (dict "suffix" ($isOffline | ternary "-shrink" "-scale") "events" $shrinkEvents "args" (concat $args $shrink))
-  (dict "suffix" "-scale" "events" $after "args" $args) }}
+  (dict "suffix" "-scale" "events" $after "args" (append $args (printf "--former-replicas=%d" (int ($live.spec).replicas)))) }}
 {{- $notes := dict "helm.sh/hook" (join "," .events) "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" "helm.sh/hook-output-log-policy" "hook-failed" }}
 ---
 apiVersion: batch/v1

@@ -55,11 +55,16 @@ export async function backUp(options: BackupOptions, deadline: Deadline, say: Sa
   dropOld(options, name, say);
 }
 
-/** Names begin with the time. The new backup stays even if the clock was set back. */
+/**
+ * Names begin with the time. The new backup stays even if the clock was set back. So does one
+ * with a higher zxid, because the ensemble has then lost its data.
+ */
 function dropOld({ to, keep, source = '' }: BackupOptions, newest: string, say: Say): void {
   const isOther = (name: string) => name !== newest && /^zookeeper-\d{8}T\d{6}Z-0x/.test(name);
   const isOwn = (name: string) => sourceOf(path.join(to, name)) === source;
-  const others = fs.readdirSync(to).filter(isOther).filter(isOwn).sort().reverse();
+  const zxidOf = (name: string) => BigInt(/0x[\da-f]+/.exec(name)?.[0] ?? 0);
+  const isCovered = (name: string) => isOwn(name) && zxidOf(name) <= zxidOf(newest);
+  const others = fs.readdirSync(to).filter(isOther).filter(isCovered).sort().reverse();
   for (const name of keep === 0 ? [] : others.slice(keep - 1)) {
     fs.rmSync(path.join(to, name), { recursive: true });
     say(`Removed the old backup "${path.join(to, name)}"`);

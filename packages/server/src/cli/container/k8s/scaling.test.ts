@@ -108,6 +108,12 @@ it('fails if a voter leads an ensemble of its own', async () => {
   await assert.rejects(run(model, 3, false, 100), /Servers 1 and 3 lead separate ensembles/);
 });
 
+it('does not report growth while a pod is down, which may have another ensemble', async () => {
+  const model = Object.assign(new Model(3, 3), { formerReplicas: 1 });
+  model.pods.delete(2);
+  await assert.rejects(run(model, 3, false, 100), /Server 2 is not serving/);
+});
+
 it('without a quorum, blocks only an upgrade that removes running pods', async () => {
   const model = new Model(5, 0);
   await run(model, 3, true);

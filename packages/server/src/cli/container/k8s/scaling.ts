@@ -99,9 +99,16 @@ async function refuseSplit(view: View, options: ScaleOptions): Promise<void> {
   const lines = Array.from({ length: replicas }, (_, index) => voterLine(options, set, index));
   const states = [...(await view.states(configOf(lines)))];
   const leaders = states.filter(([, { mode }]) => mode === 'leader' || mode === 'standalone');
-  if (leaders.length <= 1) return;
-  const sids = leaders.map(([sid]) => sid).join(' and ');
-  throw new Error(`Servers ${sids} lead separate ensembles. Stop the one with the wrong data`);
+  if (leaders.length > 1) {
+    const sids = leaders.map(([sid]) => sid).join(' and ');
+    throw new Error(`Servers ${sids} lead separate ensembles. Stop the one with the wrong data`);
+  }
+  // New pods may have old volumes. A pod that is restarting may then be the other leader.
+  const isGrowing = options.formerReplicas > 0 && options.formerReplicas < replicas;
+  const [sid, state] = states.find(([, { mode }]) => mode === null) ?? [];
+  if (isGrowing && state !== undefined) {
+    throw new Error(`Server ${sid} is not serving: ${state.reason}`);
+  }
 }
 
 function configOf(lines: readonly string[]): EnsembleConfig {
