@@ -193,8 +193,9 @@ export class Bed {
   /** Back in its place, serving. */
   regainRole(): void {
     this.net.rejoin();
-    this.hasRole = true;
     this.#awaitAll();
+    // Not earlier: clients that the server has kept would ping, and then be disconnected.
+    this.hasRole = true;
     if (this.kind.place !== 'leader' || this.peer.status().role === 'leader') return;
     // Of two with the same history the one with the higher number leads: the third stands back.
     const present = this.hosts.find(({ peer }) => peer.status().role === 'leader') as Host;

@@ -195,6 +195,16 @@ describe('a member that finds no leader disconnects its clients', () => {
     });
   }
 
+  it('counting from when the leader last heard it, if only that direction has failed', () => {
+    const drill = started({ failureDetectionMs: 1000 });
+    const { client, answers } = connect(drill, [1], '/a', { sessionTimeoutMs: 2400 });
+    for (const sid of [2, 3]) block(drill, 1, sid);
+    client.submit(setRequest('/a', 'x'));
+    drill.waitFor('the loss', () => drill.server(1).machine?.status().role === 'looking');
+    drill.run(30);
+    assert.deepEqual(answers, [LOST]);
+  });
+
   it('at once if another member is like Apache', () => {
     const drill = started({ undeclared: [2] });
     const { client, answers } = connect(drill, [1], '/a', PATIENT);

@@ -109,7 +109,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'if (before <= after) return true;',
     property: /^Each server computes the same digests|^An epoch has one history/,
     seeds: SEEDS_QUICK,
-    firstSeed: 13,
+    firstSeed: 105,
   },
   {
     rule: 'A read waits for the earlier writes of its session',

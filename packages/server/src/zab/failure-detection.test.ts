@@ -56,7 +56,7 @@ describe('a leader with fast failure detection', () => {
       const pings = two.takeHex();
       if (pings === '') continue;
       heard.push(at);
-      assert.match(pings, /^00000005.{16}00000004[0-9a-f]{8}ffffffff$/);
+      assert.match(pings, /^00000005.{16}00000008[0-9a-f]{16}ffffffff$/);
     }
     assert.ok(heard.length >= 9 && heard.length <= 10, heard.join());
     assert.deepEqual(java.take(), ['PING 100000000']);

@@ -4,11 +4,13 @@
  * in: the leader adds a field to its PING, and the learner adds the field to its reply. Apache
  * servers never add the field and keep the usual timeouts.
  *
- *   data of a PING    = int floorMs          (an Apache leader sends null instead)
+ *   data of a PING    = int floorMs, int unheardMs    (an Apache leader sends null instead)
  *   data of its reply = list of active sessions, int floorMs
  *
  * - `floorMs` is the shortest timeout that the receiver may apply to the sender. The sender sets it
  * to twice the expected length of the sender's own pauses (`MemberPace.floorMs`).
+ * - `unheardMs` is how long ago the leader last heard the learner (ADR 40). It is sent from version
+ * 7 on, even by a leader that does not opt in, whose `floorMs` is then -1.
  * - The receiver's own pauses do not count as silence, because packets may be waiting to be read.
  * - Before a server blocks its event loop for a long time, it sends an extra PING. In this PING,
  * `floorMs` is set to syncLimit (ADR 34).
@@ -21,6 +23,8 @@ export const FLOOR_BYTES = 4;
 const NOTICE_MS = 40;
 
 export class Heartbeat {
+  /** On a learner, the last time at which the leader is known to have heard it. */
+  heardByPeerMs = 0;
   #heardMs: number;
   /** The peer's `floorMs`; -1 until the peer has opted in. */
   #peerFloorMs = -1;

@@ -52,6 +52,8 @@ interface Change {
   readonly acl?: string;
 }
 
+type Entry = Change & Readonly<Record<string, unknown>>;
+
 /** `invoked`: this server does not learn the result. */
 type Outcome = 'success' | 'failure' | 'invoked';
 
@@ -67,10 +69,12 @@ export function auditServer(
 export class AuditLog {
   /** If true, request bodies must be kept, because a failure is logged from its request. */
   readonly isOn: boolean;
+  /** Transactions may still be discarded, so their lines wait for `confirm`. */
+  isTentative = false;
   readonly #server: ServerContext;
   readonly #reader: JuteReader;
   readonly #inFlight = new Set<PendingRequest>();
-  readonly #unconfirmed: [PendingRequest, Change[], Outcome][] = [];
+  readonly #unconfirmed: [Entry, Outcome][] = [];
 
   constructor(server: ServerContext) {
     this.isOn = server.config.auditEnabled;
@@ -94,30 +98,30 @@ export class AuditLog {
     this.#inFlight.delete(pending);
   }
 
-  /** A write was done, or has failed. A tentative result is logged only by `confirm`. */
-  onApplied(pending: PendingRequest, result: ApplyResult, isTentative: boolean): void {
+  /** A write was done, or has failed. */
+  onApplied(pending: PendingRequest, result: ApplyResult): void {
     if (!this.isOn) return;
+    this.#inFlight.delete(pending);
     const outcome = result.code === ErrorCode.OK ? 'success' : 'failure';
-    this.#unconfirmed.push([pending, this.#changes(pending, result), outcome]);
-    if (!isTentative) this.confirm();
+    this.#writeAll(pending, this.#changes(pending, result), outcome);
   }
 
+  /** The tentative results are committed. */
   confirm(): void {
-    for (const [pending, changes, outcome] of this.#unconfirmed.splice(0)) {
-      this.#inFlight.delete(pending);
-      this.#writeAll(pending, changes, outcome);
-    }
+    this.isTentative = false;
+    for (const [entry, outcome] of this.#unconfirmed.splice(0)) this.#write(entry, outcome);
   }
 
   /** The next leader may commit the writes in flight, and then nobody knows who asked for them. */
   onRoleEnded(): void {
+    this.isTentative = false;
+    for (const [entry] of this.#unconfirmed.splice(0)) this.#write(entry, 'invoked');
     for (const pending of this.#inFlight) {
       const isMulti = pending.opcode === OpCode.multi;
       const changes = isMulti ? this.#ofRequested(pending) : this.#ofOne(pending, null);
       this.#writeAll(pending, changes, 'invoked');
     }
     this.#inFlight.clear();
-    this.#unconfirmed.length = 0;
   }
 
   #writeAll(pending: PendingRequest, changes: readonly Change[], outcome: Outcome): void {
@@ -210,7 +214,11 @@ export class AuditLog {
     });
   }
 
-  #write(entry: Change & Readonly<Record<string, unknown>>, outcome: Outcome): void {
+  #write(entry: Entry, outcome: Outcome): void {
+    if (this.isTentative) {
+      this.#unconfirmed.push([entry, outcome]);
+      return;
+    }
     const order = ['session', 'user', 'ip', 'operation', 'znode', 'znode_type', 'acl'];
     const parts = order.flatMap((key) => {
       const value = entry[key];

@@ -1,7 +1,7 @@
 /** BoundSessions: tracks the sessions that are connected to this server. */
 
 import { LongMap } from '../../tree/long-map.ts';
-import { type ClientConnection, ClientSession } from './client-connection.ts';
+import { type ClientConnection, ClientSession, type PendingRequest } from './client-connection.ts';
 
 export class BoundSessions {
   readonly #sessions = new LongMap<ClientSession>();
@@ -23,6 +23,27 @@ export class BoundSessions {
     session.hasMoved = false;
     session.isDoubtful = false;
     return session;
+  }
+
+  onMoved(hi: number, lo: number): void {
+    const session = this.find(hi, lo);
+    if (session !== undefined) session.hasMoved = true;
+  }
+
+  onClosed(hi: number, lo: number): void {
+    const connection = this.find(hi, lo)?.connection ?? null;
+    // A client that requested the close has its reply written or queued, and closes after it.
+    if (connection !== null && !connection.isSayingGoodbye) connection.closeNow();
+  }
+
+  /** The log records a move of the session. `unanswered` also reaches its closed connections. */
+  supersede(hi: number, lo: number, unanswered: Iterable<PendingRequest>): void {
+    this.onMoved(hi, lo);
+    const bound = this.find(hi, lo)?.connection ?? null;
+    if (bound !== null) bound.isSuperseded = true;
+    for (const { sessionHi, sessionLo, connection } of unanswered) {
+      if (sessionHi === hi && sessionLo === lo) connection.isSuperseded = true;
+    }
   }
 
   /** Forgets the session if it is still bound to that connection. */

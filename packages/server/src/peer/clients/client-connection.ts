@@ -94,6 +94,8 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
   readonly bytes = new JuteWriter(256);
   shared: SharedBytes[] | null = null;
   isWithheld = false;
+  /** The log records that its session has moved, so the leader refuses its further writes. */
+  isSuperseded = false;
   closeAfterFlush = false;
   isAnswering = false;
   destroy = false;

@@ -26,7 +26,7 @@ import type { InFlight, Unanswered, WriteSequencer } from './write-sequencer.ts'
 
 /**
  * A client pings after a third of its session timeout, so a leader that is still alive expires the
- * session no earlier than two thirds after we last heard that leader. Half of that is a margin.
+ * session no earlier than two thirds after it last heard us. Half of that is a margin.
  */
 const SILENT_PART = 3;
 const SWEEP_MS = 20;
@@ -113,10 +113,10 @@ export class KeptClients {
     this.#hold(epoch);
   }
 
-  /** A learner has lost the leader of `epoch`, which it last heard `silentMs` ago. */
-  keepThroughElection(inFlight: InFlight, epoch: number, silentMs: number): void {
+  /** A learner has lost the leader of `epoch`, which last heard it at `heardMs`. */
+  keepThroughElection(inFlight: InFlight, epoch: number, heardMs: number): void {
     this.#inFlight = inFlight;
-    this.#leaderHeardMs = this.#server.nowMs() - silentMs;
+    this.#leaderHeardMs = heardMs;
     this.#hold(epoch);
     this.#requests.beginRecovery();
     for (const connection of this.#connections.values()) {
@@ -144,10 +144,14 @@ export class KeptClients {
   #closeEndangered(): void {
     this.#sweepAtMs = this.#server.nowMs() + SWEEP_MS;
     const silentMs = this.#sweepAtMs - this.#leaderHeardMs;
+    const { sessions } = this.#server.state.database;
     for (const connection of this.#connections.values()) {
       const { session, isWithheld } = connection;
       if (!isWithheld || session === null) continue;
-      if (silentMs > session.timeoutMs / SILENT_PART) connection.closeNow();
+      // A new leader knows only the timeout with which the session was created.
+      const createdMs = sessions.timeoutMs(session.hi, session.lo);
+      const timeoutMs = createdMs < 0 ? session.timeoutMs : Math.min(createdMs, session.timeoutMs);
+      if (silentMs > timeoutMs / SILENT_PART) connection.closeNow();
     }
   }
 

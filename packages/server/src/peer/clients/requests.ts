@@ -16,10 +16,11 @@ import {
   Xid,
   ZXID_NONE,
 } from '@zabra/protocol';
-import type { ApplyResult } from '../../ops/apply-result.ts';
+import { ApplyResult } from '../../ops/apply-result.ts';
 import { hiddenBytesOf } from '../../ops/demand.ts';
 import { MultiForm } from '../../ops/multi-form.ts';
 import { CurrentRequest, type OpRequest } from '../../ops/request.ts';
+import { formOf } from '../../ops/request-form.ts';
 import { RequestKind } from '../../ops/table.ts';
 import type { SaslAnswer as WorldAnswer } from '../api/ready.ts';
 import type { ServerContext } from '../context/server-context.ts';
@@ -50,6 +51,8 @@ export interface RequestParts {
   readonly reading: Reading;
 }
 
+const MOVED = Object.assign(new ApplyResult(), { code: ErrorCode.SESSIONMOVED });
+
 export class Requests implements OrderClient {
   /** Null while this server serves nobody. */
   order: WriteSequencer | null = null;
@@ -68,6 +71,8 @@ export class Requests implements OrderClient {
   readonly #audit: AuditLog;
   readonly #canned: CannedReplies;
   #isRecovering = false;
+  /** When kept clients were last resumed. */
+  #resumedMs = -1;
 
   constructor(parts: RequestParts) {
     const { server } = parts;
@@ -159,11 +164,13 @@ export class Requests implements OrderClient {
   /** Until the next role, results come from transactions that may not be committed. */
   beginRecovery(): void {
     this.#isRecovering = true;
+    this.#audit.isTentative = true;
   }
 
   /** Resubmits the previous role's requests. Results since `beginRecovery` are now certain. */
   orderAgain({ upgrades, requests, revalidations }: Unanswered, order: WriteSequencer): void {
     this.#isRecovering = false;
+    this.#resumedMs = this.#server.nowMs();
     this.#audit.confirm();
     // Even if the client has disconnected: it may reconnect, or have requested closeSession.
     for (const { hi, lo, timeoutMs } of upgrades) {
@@ -189,10 +196,12 @@ export class Requests implements OrderClient {
   }
 
   /** From OrderClient. */
-  onApplied(pending: PendingRequest, result: ApplyResult): void {
+  onApplied(pending: PendingRequest, applied: ApplyResult): void {
     if (this.order === null && !this.#isRecovering) return;
     this.admission.onApplied(pending);
     const { connection } = pending;
+    // The transaction may come from the session's new connection, which can reuse xids.
+    const result = connection.isSuperseded && !pending.closes ? MOVED : applied;
     if (pending.opcode === OpCode.createSession) {
       this.admission.dequeue(connection);
       if (connection.state !== 'connecting') return;
@@ -201,7 +210,7 @@ export class Requests implements OrderClient {
       return;
     }
     // Also when its client has disconnected: the change was made.
-    this.#audit.onApplied(pending, result, this.#isRecovering);
+    this.#audit.onApplied(pending, result);
     if (!connection.awaitsReply) return;
     if (result.code === ErrorCode.SESSIONMOVED) {
       // Never a code on the wire: the session lives elsewhere now (trap 6).
@@ -240,14 +249,15 @@ export class Requests implements OrderClient {
   }
 
   onSessionMoved(hi: number, lo: number): void {
-    const session = this.#sessions.find(hi, lo);
-    if (session !== undefined) session.hasMoved = true;
+    this.#sessions.onMoved(hi, lo);
+  }
+
+  onMoveRecord(hi: number, lo: number, unanswered: Iterable<PendingRequest>): void {
+    this.#sessions.supersede(hi, lo, unanswered);
   }
 
   onSessionClosed(hi: number, lo: number): void {
-    const connection = this.#sessions.find(hi, lo)?.connection ?? null;
-    // A client that requested the close has its reply written or queued, and closes after it.
-    if (connection !== null && !connection.isSayingGoodbye) connection.closeNow();
+    this.#sessions.onClosed(hi, lo);
   }
 
   /** Resumes held requests and paused connections. */
@@ -273,7 +283,7 @@ export class Requests implements OrderClient {
       this.#log('PrepRequestProcessor', message);
       return this.#answer(this.#canned.of(connection, request, ErrorCode.UNIMPLEMENTED));
     }
-    const form = this.#formOf(request);
+    const form = formOf(state.operations, this.#reader, request);
     if (form === MultiForm.FREE_FAULT) {
       stats.malformedRequestCount++;
       const why = `its ${end - start} bytes cannot be decoded`;
@@ -290,17 +300,6 @@ export class Requests implements OrderClient {
     const bodyEnd = opcode === OpCode.sync ? this.#reader.rangeEnd : request.end;
     const pending = this.#enqueueWrite(connection, request, bodyEnd);
     return !pending.closes && this.#readsOn(connection);
-  }
-
-  /** Whether the body can be decoded. Malformed requests get no zxid, except for some multis. */
-  #formOf({ opcode, buffer, start, end }: OpRequest): MultiForm {
-    const { operations } = this.#server.state;
-    const r = this.#reader.reset(buffer, start, end);
-    if (opcode === OpCode.multi) return operations.formOfMulti(r);
-    // A null path of a sync would be echoed as a null string, which some clients cannot read.
-    const isSound =
-      opcode === OpCode.sync ? r.range() >= 0 && !r.failed : operations.find(opcode)?.skip(r);
-    return isSound === true ? MultiForm.SOUND : MultiForm.FREE_FAULT;
   }
 
   /** False if the connection must wait until fewer requests are in progress. */
@@ -375,7 +374,9 @@ export class Requests implements OrderClient {
   #dispatch(pending: PendingRequest): void {
     const { opcode } = pending;
     const { state, stats } = this.#server;
-    const isTooLate = this.admission.isTooLate(pending);
+    // As in `orderAgain`: the writes before it may have been dropped.
+    const isLeft = !pending.connection.awaitsReply && pending.receivedMs <= this.#resumedMs;
+    const isTooLate = (isLeft && !pending.closes) || this.admission.isTooLate(pending);
     if (isTooLate) stats.throttledOps++;
     if (!isTooLate && (opcode === OpCode.sync || state.operations.isWrite(opcode))) {
       this.admission.order(pending);

@@ -85,6 +85,8 @@ export interface OrderClient {
   ): void;
   /** The session has moved to another server, even if it still has a connection here. */
   onSessionMoved(hi: number, lo: number): void;
+  /** The record of such a move was applied; `unanswered` are all forwarded writes. */
+  onMoveRecord(hi: number, lo: number, unanswered: Iterable<PendingRequest>): void;
   /** closeSession was applied, whoever asked for it. */
   onSessionClosed(hi: number, lo: number): void;
 }

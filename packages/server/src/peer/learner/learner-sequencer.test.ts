@@ -88,6 +88,10 @@ class OrderBed implements OrderClient {
     this.said.push(`revalidated ${lo} ${timeoutMs} ${valid} ${connection === NOBODY}`);
   }
 
+  onMoveRecord(): void {
+    assert.fail('These tests log no move');
+  }
+
   onSessionMoved(): void {}
 
   onSessionClosed(_hi: number, lo: number): void {

@@ -205,7 +205,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
     }
     const head = this.#forwarded.peek();
     if (isMoveRecord(result)) {
-      client.onSessionMoved(result.sessionHi, result.sessionLo);
+      client.onMoveRecord(result.sessionHi, result.sessionLo, this.#forwarded);
     } else if (head !== undefined && isAnswer(head, result)) {
       this.#forwarded.shift();
       client.onApplied(head, result);
@@ -217,7 +217,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
   }
 
   /**
-   * If the leader ordered a write, it had received the syncs that were forwarded before it. They are
+   * If the leader ordered a write, it had received the syncs forwarded before it. They are
    * answered first, so that the reads behind them do not see that write.
    */
   onRecovered(proposal: Proposal): void {

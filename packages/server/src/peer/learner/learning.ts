@@ -379,7 +379,7 @@ export class Learning extends RoleHost implements LearnerHost {
     // The leader does not see a session move between a follower's observers.
     if (this.leaderVersion < Since.MOVE_RECORDS || this.#isBehindMaster) return;
     if (this.campaign.hasOlderMember) return;
-    kept.keepThroughElection(order, learner.epoch, learner.watch.silentMs);
+    kept.keepThroughElection(order, learner.epoch, learner.watch.heartbeat.heardByPeerMs);
   }
 
   override unanswered(): Unanswered {

@@ -291,6 +291,8 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   stop(): void {
     this.#stopping = true;
     if (this.#role !== null) this.#leave('this server is stopping');
+    if (this.#parts.clients.kept.isInElection)
+      this.#parts.clients.closeAll('this server is stopping');
     this.campaign.stop();
     this.#parts.quorumListener.close();
   }

@@ -215,7 +215,7 @@ test('pings are sent every half tick, and the quorum is checked every tick', () 
     if (ms % 100 === 0) rig.packet(two, PacketType.PING, 0, new Uint8Array(0));
     rig.after(10);
   }
-  assert.equal(two.take().filter((line) => line === 'PING 100000001').length, 6);
+  assert.equal(two.take().filter((line) => line.startsWith('PING 100000001')).length, 6);
   rig.leader.onLearnerClosed(two);
   rig.host.takeDeeds();
   rig.after(50);

@@ -230,7 +230,9 @@ describe('a synchronized observer', () => {
     const rig = new MasterRig();
     const link = rig.join();
     for (let count = 0; count < 4; count++) rig.after(50);
-    assert.deepEqual(link.take(), Array<string>(4).fill('PING 200000003'));
+    // Without fast failure detection, and with how long it has been silent.
+    const pings = ['32', '64', '96', 'c8'].map((ms) => `PING 200000003 ffffffff000000${ms}`);
+    assert.deepEqual(link.take(), pings);
     rig.after(301);
     assert.equal(link.closedFor, 'it was silent for 501 ms (syncLimit)');
   });

@@ -15,7 +15,7 @@ type PulseHost = Pick<ZabHost, 'limits' | 'pace' | 'nowMs'>;
 
 export class PingSchedule {
   readonly #host: PulseHost;
-  readonly #data = new JuteWriter(FLOOR_BYTES);
+  readonly #data = new JuteWriter(2 * FLOOR_BYTES);
   #nextMs = 0;
   #nextFastMs = 0;
   #isFullTick = false;
@@ -40,11 +40,10 @@ export class PingSchedule {
     if (!isDue && !isFastDue) return false;
     if (isDue) this.#nextMs = now + limits.tickTimeMs / 2;
     if (isFastDue) this.#nextFastMs = now + Math.min(pace.pingMs, limits.tickTimeMs / 2);
-    const data = isFast ? this.#floor(pace.floorMs) : null;
     for (const handler of handlers) {
-      if (isFast && handler.has(Since.FAST_DETECTION)) {
-        if (isFastDue) handler.ping(lastProposed, data);
-      } else if (isDue) handler.ping(lastProposed, null);
+      const isAgreed = isFast && handler.has(Since.FAST_DETECTION);
+      if (!(isAgreed ? isFastDue : isDue)) continue;
+      handler.ping(lastProposed, this.#dataFor(handler, isAgreed ? pace.floorMs : -1));
     }
     if (isDue) this.#isFullTick = !this.#isFullTick;
     return isDue && this.#isFullTick;
@@ -52,15 +51,18 @@ export class PingSchedule {
 
   /** Sends the current `floorMs` to Zabra members in an extra PING. */
   announce(handlers: Iterable<LearnerHandler>, lastProposed: number): void {
-    const data = this.#floor(this.#host.pace.floorMs);
     for (const handler of handlers) {
-      if (handler.has(Since.FAST_DETECTION)) handler.ping(lastProposed, data);
+      if (!handler.has(Since.FAST_DETECTION)) continue;
+      handler.ping(lastProposed, this.#dataFor(handler, this.#host.pace.floorMs));
     }
   }
 
-  #floor(ms: number): Uint8Array {
+  #dataFor(handler: LearnerHandler, floorMs: number): Uint8Array | null {
+    const hasUnheard = handler.has(Since.MOVE_RECORDS);
+    if (floorMs < 0 && !hasUnheard) return null;
     this.#data.reset();
-    this.#data.int(ms);
+    this.#data.int(floorMs);
+    if (hasUnheard) this.#data.int(Math.ceil(this.#host.nowMs() - handler.lastPacketMs));
     return this.#data.toBytes();
   }
 }

@@ -43,6 +43,11 @@ export class LearnerTraffic {
     this.#ack = (zxid) => link.send(PacketType.ACK, zxid, null);
   }
 
+  onUpToDate(): void {
+    this.isServing = true;
+    this.#heartbeat.heardByPeerMs = this.#host.nowMs();
+  }
+
   /** Handles a packet after ACK(e:0). Returns why the connection must be closed, or null. */
   onPacket(packet: Packet): Outcome {
     const { type } = packet;
@@ -71,9 +76,12 @@ export class LearnerTraffic {
   #onPing({ zxid, buffer, start, end, auth }: Packet): void {
     const { pace } = this.#host;
     const touches = this.#host.takeTouches();
+    const r = this.#reader.reset(buffer, Math.max(start, 0), start < 0 ? 0 : end);
+    const floorMs = r.remaining() >= FLOOR_BYTES ? r.int() : -1;
+    if (r.remaining() >= FLOOR_BYTES) this.#heartbeat.heardByPeerMs = this.#host.nowMs() - r.int();
     // A Zabra leader reports the length of its pauses, and we reply with ours.
-    if (start >= 0 && end - start >= FLOOR_BYTES && pace.detectionMs > 0) {
-      this.#heartbeat.onAgreed(this.#reader.reset(buffer, start, end).int());
+    if (floorMs >= 0 && pace.detectionMs > 0) {
+      this.#heartbeat.onAgreed(floorMs);
       const w = this.#request;
       w.reset();
       w.raw(touches, 0, touches.length);

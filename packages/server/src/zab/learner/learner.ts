@@ -455,7 +455,7 @@ export class Learner {
       return;
     }
     this.#step = 'serving';
-    traffic.isServing = true;
+    traffic.onUpToDate();
     this.#host.log(
       'info',
       'Learner',

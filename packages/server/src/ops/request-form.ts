@@ -1,0 +1,21 @@
+/** Checks whether a write can be decoded. If not, it gets no zxid, except for some multis. */
+
+import { type JuteReader, OpCode } from '@zabra/protocol';
+import { MultiForm } from './multi-form.ts';
+import type { OpRequest } from './request.ts';
+import type { OperationTable } from './table.ts';
+
+/** For a sync, `reader.rangeEnd` is then the end of its path. */
+export function formOf(
+  operations: OperationTable,
+  reader: JuteReader,
+  request: OpRequest,
+): MultiForm {
+  const { opcode, buffer, start, end } = request;
+  const r = reader.reset(buffer, start, end);
+  if (opcode === OpCode.multi) return operations.formOfMulti(r);
+  // A null path of a sync would be echoed as a null string, which some clients cannot read.
+  const isSound =
+    opcode === OpCode.sync ? r.range() >= 0 && !r.failed : operations.find(opcode)?.skip(r);
+  return isSound === true ? MultiForm.SOUND : MultiForm.FREE_FAULT;
+}
