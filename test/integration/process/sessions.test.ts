@@ -16,7 +16,7 @@ describe('three servers', { concurrency: 1 }, () => {
   it('serve reads without a quorum', () => drillReadOnly(THREE));
 
   it('keep a local session when their leader stops, unlike Apache', async () => {
-    const extra = ['localSessionsEnabled=true'];
+    const extra = ['localSessionsEnabled=true', 'zabra.keepClientsMs=0'];
     const ensemble = await TestEnsemble.create({ kinds: THREE, tickTimeMs: 1000, extra });
     let failed = true;
     try {
