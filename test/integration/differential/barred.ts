@@ -87,7 +87,8 @@ export const BARRED: readonly BarredInput[] = [
     reason:
       'Apache encodes characters beyond U+FFFF as two three-byte surrogates; Zabra writes UTF-8',
     bars: (request) => {
-      const shown = ECHOES.includes(request.opcode) ? pathsOf(request) : [];
+      const odd = request.fields.flatMap((field) => (field.t === 'odd-path' ? [field.v[0]] : []));
+      const shown = ECHOES.includes(request.opcode) ? [...pathsOf(request), ...odd] : [];
       return shown.some((path) => SUPPLEMENTARY.test(path));
     },
   },

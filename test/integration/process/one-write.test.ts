@@ -40,6 +40,7 @@ async function entriesOf(
   const file = `${stops}.${pid}`;
   rmSync(file, { force: true });
   process.kill(pid, 'SIGUSR2');
+  await waitFor('the start of the record', DONE_MS, () => existsSync(`${file}.tmp`));
   await act();
   process.kill(pid, 'SIGUSR2');
   await waitFor('the record of the server', DONE_MS, () =>

@@ -4,7 +4,8 @@
  *
  *   file and function of the caller, file and function of the callee
  *
- * The output file is ZABRA_STOPS with the process ID appended.
+ * The output file is ZABRA_STOPS with the process ID appended. While the recording runs, it has the
+ * suffix `.tmp`.
  */
 
 import { renameSync, writeFileSync } from 'node:fs';
@@ -37,9 +38,11 @@ Object.assign(globalThis, { entered });
 register('./stop-hooks.js', import.meta.url);
 
 process.on('SIGUSR2', () => {
-  if (entries !== null) {
+  const file = `${process.env['ZABRA_STOPS']}.${process.pid}`;
+  if (entries === null) {
+    writeFileSync(`${file}.tmp`, '');
+  } else {
     // The test reads the file as soon as it exists.
-    const file = `${process.env['ZABRA_STOPS']}.${process.pid}`;
     writeFileSync(`${file}.tmp`, entries.join('\n'));
     renameSync(`${file}.tmp`, file);
   }
