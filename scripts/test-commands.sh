@@ -17,6 +17,7 @@ SUITES=(
   packages/server/src/daemon
   packages/server/src/host
   packages/server/src/offline
+  packages/server/src/subtree
 )
 
 part 'build' bash scripts/build.sh

@@ -34,7 +34,7 @@ const CORE = ['protocol', ...LAYER_2, 'server/ops', 'server/peer'];
 const CONFIG = [...CORE, 'server/config'];
 const IO = [...CONFIG, 'server/io'];
 const HOST = [...IO, 'server/host'];
-const ACCESS = [...HOST, ...CLIENT, 'server/offline', 'server/remote'];
+const ACCESS = [...HOST, ...CLIENT, 'server/offline', 'server/remote', 'server/subtree'];
 
 /** From the lowest layer up. */
 export const MODULES: ReadonlyMap<string, Module> = new Map([
@@ -58,12 +58,9 @@ export const MODULES: ReadonlyMap<string, Module> = new Map([
   withNode('server/host', IO),
   withNode('server/offline', HOST),
   withNode('server/remote', [...HOST, ...CLIENT, 'server/offline']),
+  withNode('server/subtree', [...HOST, ...CLIENT], ['yaml']),
   withNode('server/daemon', [...HOST, ...CLIENT, 'server/admin']),
-  withNode(
-    'server/cli',
-    [...ACCESS, 'server/admin', 'server/daemon', 'server/sim'],
-    ['commander', 'yaml'],
-  ),
+  withNode('server/cli', [...ACCESS, 'server/admin', 'server/daemon', 'server/sim'], ['commander']),
   withNode('server/bin', ['server/cli']),
 ]);
 

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { DeleteRequest } from '@zabra/client/session';
 import { ErrorCode, Prng } from '@zabra/protocol';
 import { restoreFiles } from '#server/cli/snapshot/first-files.js';
-import { StoredTree } from '#server/cli/tree/stored-tree.js';
+import { StoredTree } from '#server/subtree/stored-tree.js';
 import { loadArchive, verifyRange } from '#server/offline/archive/archive-reader.js';
 import { ArchiveWriter } from '#server/offline/archive/archive-writer.js';
 import { Archiver, type Recording } from '#server/offline/archive/archiver.js';

@@ -5,7 +5,7 @@
  */
 
 import type { ConnectionOptions } from 'node:tls';
-import { formatHostPort } from '@zabra/protocol';
+import { formatHostPort, isSameHost } from '@zabra/protocol';
 import { askWord, parseSrvr, parseZxid } from './four-letter-word.ts';
 import type { MemberPlace } from './members.ts';
 
@@ -71,6 +71,19 @@ const NOTHING = {
   limits: null,
   room: null,
 };
+
+export function askMembers(
+  places: readonly MemberPlace[],
+  tls: ConnectionOptions | null,
+  adminPort: number,
+): Promise<MemberState[]> {
+  return Promise.all(
+    places.map((place) => {
+      const isAlone = places.filter(({ host }) => isSameHost(host, place.host)).length === 1;
+      return askMember(place, { tls, adminPort: isAlone ? adminPort : null });
+    }),
+  );
+}
 
 export async function askMember(place: MemberPlace, options: AskOptions): Promise<MemberState> {
   const ask = (word: string): Promise<string> => {

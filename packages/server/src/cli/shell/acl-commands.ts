@@ -4,7 +4,8 @@
  * letters from `cdrwa` (operations.md 4.5).
  */
 
-import { type Acl, Perms } from '@zabra/client';
+import type { Acl } from '@zabra/client';
+import { formatPerms, parsePerms } from '../../subtree/acl-text.ts';
 import { type CommandContext, type Commands, intOption } from './command.ts';
 import { keeperLine, refusalOf, ShellFailure } from './shell-failure.ts';
 import { checkPath, subtreePaths } from './znode-paths.ts';
@@ -77,15 +78,6 @@ async function setSubtree(
   if (!isWhole) throw new ShellFailure('');
 }
 
-/** In the order in which they are printed. */
-const LETTERS: readonly (readonly [string, number])[] = [
-  ['c', Perms.CREATE],
-  ['d', Perms.DELETE],
-  ['r', Perms.READ],
-  ['w', Perms.WRITE],
-  ['a', Perms.ADMIN],
-];
-
 /**
  * Like ZooKeeper's shell, reports and skips invalid entries, and continues with the rest. An ID may
  * contain colons, so the first colon ends the scheme and the last one starts the perms.
@@ -120,20 +112,6 @@ export function escapeJute(text: string): string {
   return text.replaceAll(/[\0\n\r,}%]/g, (character) => {
     return `%${character.charCodeAt(0).toString(16).padStart(2, '0').toUpperCase()}`;
   });
-}
-
-export function formatPerms(perms: number): string {
-  return LETTERS.map(([letter, bit]) => ((perms & bit) === 0 ? '' : letter)).join('');
-}
-
-function parsePerms(text: string, complain: (line: string) => void): number {
-  let perms = 0;
-  for (const character of text) {
-    const bit = LETTERS.find(([letter]) => letter === character)?.[1];
-    if (bit === undefined) complain(`Unknown perm type: ${character}`);
-    else perms |= bit;
-  }
-  return perms;
 }
 
 /** A trailing comma adds no entry, but an empty string is one malformed entry. */

@@ -9,9 +9,9 @@ import { freePort } from '../../host/free-ports.test-kit.ts';
 import { makeDirectory, type Program, runZabra, waitForWord } from '../../host/program.test-kit.ts';
 import { type Moment, parseMoment } from '../../offline/cut.ts';
 import { loadHistory } from '../../offline/stored-history.ts';
-import { LiveTree } from '../tree/live-tree.ts';
-import { StoredTree } from '../tree/stored-tree.ts';
-import { contentsOf } from '../tree/trees.test-kit.ts';
+import { LiveTree } from '../../subtree/live-tree.ts';
+import { StoredTree } from '../../subtree/stored-tree.ts';
+import { contentsOf } from '../../subtree/trees.test-kit.ts';
 
 const NOW = Date.parse('2026-12-24T12:00:00');
 

@@ -11,10 +11,10 @@ import type { Wanted } from '../../offline/backup/snapshot-backup.ts';
 import type { StoredState } from '../../offline/stored-history.ts';
 import type { SessionFlags } from '../../remote/session.ts';
 import { Progress } from '../terminal/progress.ts';
-import { MovingError } from '../tree/comparison.ts';
+import { MovingError } from '../../subtree/comparison.ts';
 import { openTarget } from '../tree/open-tree.ts';
 import { insideFile, isExistingFile, refuseArchived } from '../tree/place.ts';
-import { StoredTree } from '../tree/stored-tree.ts';
+import { StoredTree } from '../../subtree/stored-tree.ts';
 import { type CopyFlags, copy } from '../tree/writing.ts';
 import { type FilesFlags, restoreFiles } from './first-files.ts';
 

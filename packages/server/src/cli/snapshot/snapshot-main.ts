@@ -13,7 +13,7 @@ import { EXIT_FAILED, endWith, say } from '../terminal/exit.ts';
 import { parseCount, parseSeconds, refuse } from '../terminal/quantities.ts';
 import { withSession } from '../terminal/session-options.ts';
 import { withCounters } from '../tree/counter-options.ts';
-import { sayClearly } from '../tree/failure.ts';
+import { sayClearly } from '../../subtree/failure.ts';
 import { describe } from './description.ts';
 import { type RestoreFlags, restore } from './restoring.ts';
 import { type SaveFlags, save } from './saving.ts';

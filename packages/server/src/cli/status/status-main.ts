@@ -7,16 +7,16 @@
 import fs from 'node:fs';
 import process from 'node:process';
 import { setTimeout as pause } from 'node:timers/promises';
-import { isSameHost } from '@zabra/protocol';
 import type { Command } from 'commander';
-import { askMember } from '../../remote/member-state.ts';
+import { askMembers } from '../../remote/member-state.ts';
 import { findMembers, type MemberPlace } from '../../remote/members.ts';
 import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
 import { writeUnescaped } from '../terminal/escaping.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
 import { endWith } from '../terminal/exit.ts';
 import { withSession } from '../terminal/session-options.ts';
-import { evaluate, statusJson, statusTable } from './status-table.ts';
+import { evaluate } from '../../remote/ensemble-health.ts';
+import { statusJson, statusTable } from './status-table.ts';
 
 interface StatusFlags extends SessionFlags {
   readonly json?: boolean;
@@ -69,13 +69,7 @@ export async function reportMembers(
   members: readonly MemberPlace[],
   flags: StatusFlags,
 ): Promise<void> {
-  const tls = wordTlsOf(flags);
-  const states = await Promise.all(
-    members.map((member) => {
-      const isAlone = members.filter(({ host }) => isSameHost(host, member.host)).length === 1;
-      return askMember(member, { tls, adminPort: isAlone ? Number(flags.adminPort) : null });
-    }),
-  );
+  const states = await askMembers(members, wordTlsOf(flags), Number(flags.adminPort));
   const evaluation = evaluate(states);
   const text = flags.json ? statusJson(states, evaluation) : statusTable(states, evaluation);
   if (flags.watch && process.stdout.isTTY) writeUnescaped(process.stdout, CLEAR);

@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { MemberState } from '../../remote/member-state.ts';
-import { evaluate, statusJson, statusTable } from './status-table.ts';
+import { evaluate } from '../../remote/ensemble-health.ts';
+import { statusJson, statusTable } from './status-table.ts';
 
 const GIB = 2 ** 30;
 

@@ -5,13 +5,14 @@
 
 import process from 'node:process';
 import { counted } from '../../host/amount-text.ts';
+import type { WorkProgress } from '../../subtree/work-progress.ts';
 
 const SAY_FIRST_MS = 2000;
 const SAY_AGAIN_MS = 5000;
 const MIB = 1 << 20;
 const EXIT_SIGNALS = { SIGINT: 130, SIGTERM: 143 } as const;
 
-export class Progress {
+export class Progress implements WorkProgress {
   readonly #what: string;
   readonly #startMs = performance.now();
   readonly #abort = new AbortController();

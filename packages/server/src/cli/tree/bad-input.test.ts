@@ -12,10 +12,10 @@ import { CREATOR_ALL_ACL, connect, type ZooKeeperClient } from '@zabra/client';
 import { makeDirectory, runZabra, ZABRA } from '../../host/program.test-kit.ts';
 import { startServers, type TestServers } from '../../testing/index.ts';
 import { Progress } from '../terminal/progress.ts';
-import { LiveTree } from './live-tree.ts';
-import { PlainTree } from './trees.test-kit.ts';
+import { LiveTree } from '../../subtree/live-tree.ts';
+import { PlainTree } from '../../subtree/trees.test-kit.ts';
 import { copy } from './writing.ts';
-import type { Znode } from './znode.ts';
+import type { Znode } from '../../subtree/znode.ts';
 
 const home = makeDirectory();
 let servers: TestServers;

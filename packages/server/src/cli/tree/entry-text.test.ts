@@ -5,11 +5,11 @@ import { it } from 'node:test';
 import { validatePath } from '@zabra/protocol';
 import fc from 'fast-check';
 import { Progress } from '../terminal/progress.ts';
-import { type Entry, readSubset } from './entry-text.ts';
-import { exportTree, readExport } from './export-file.ts';
-import { indentJson } from './json-layout.ts';
-import { contentsOf, type Facts, PlainTree } from './trees.test-kit.ts';
-import { readYaml } from './yaml-entries.ts';
+import { type Entry, readSubset } from '../../subtree/entry-text.ts';
+import { exportTree, readExport } from '../../subtree/export-file.ts';
+import { indentJson } from '../../subtree/json-layout.ts';
+import { contentsOf, type Facts, PlainTree } from '../../subtree/trees.test-kit.ts';
+import { readYaml } from '../../subtree/yaml-entries.ts';
 
 const RUNS = { seed: 1, numRuns: Number(process.env['ZABRA_RUNS'] ?? 300) };
 const progress = new Progress('Wrote');

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Progress } from '../terminal/progress.ts';
-import { exportTree, readExport } from './export-file.ts';
+import { exportTree, readExport } from '../../subtree/export-file.ts';
 import { diff } from './reading.ts';
-import { contentsOf, type Facts, PlainTree } from './trees.test-kit.ts';
+import { contentsOf, type Facts, PlainTree } from '../../subtree/trees.test-kit.ts';
 
 /** One for all exports, since each listens for signals. */
 const progress = new Progress('Wrote');

@@ -11,12 +11,12 @@ import { connect, deleteRecursive, getText, type ZooKeeperClient } from '@zabra/
 import fc from 'fast-check';
 import { startServers, type TestServers } from '../../testing/index.ts';
 import { Progress } from '../terminal/progress.ts';
-import { exportTree, readExport } from './export-file.ts';
+import { exportTree, readExport } from '../../subtree/export-file.ts';
 import { hookedClient } from './hooked-client.test-kit.ts';
-import { LiveTree } from './live-tree.ts';
+import { LiveTree } from '../../subtree/live-tree.ts';
 import { move } from './moving.ts';
 import { diff } from './reading.ts';
-import { PlainTree } from './trees.test-kit.ts';
+import { PlainTree } from '../../subtree/trees.test-kit.ts';
 import { type CopyFlags, copy, guardAgainstMoves, type Target } from './writing.ts';
 
 const NAMES = ['a', 'a/x', 'a/y', 'b', 'b/z', 'c'];

@@ -14,9 +14,9 @@ import {
   OPEN_KEY,
   WRITE_ONLY,
   withoutSystemZnode,
-} from './comparison.ts';
-import { everyChild, walk } from './walk.ts';
-import { pathAt, type Subtree, type Znode } from './znode.ts';
+} from '../../subtree/comparison.ts';
+import { everyChild, walk } from '../../subtree/walk.ts';
+import { pathAt, type Subtree, type Znode } from '../../subtree/znode.ts';
 
 /**
  * A znode created after deleting began may have replaced one that has already moved. If it is empty

@@ -20,11 +20,11 @@ import {
   SYSTEM_NAME,
   withoutChild,
   withoutSystemZnode,
-} from './comparison.ts';
-import { hasCode } from './failure.ts';
+} from '../../subtree/comparison.ts';
+import { hasCode } from '../../subtree/failure.ts';
 import { refuseEmptying, sparingCopies } from './move-guards.ts';
-import { TreeWriter } from './tree-writer.ts';
-import { Ancestors, everyChild, walk } from './walk.ts';
+import { TreeWriter } from '../../subtree/tree-writer.ts';
+import { Ancestors, everyChild, walk } from '../../subtree/walk.ts';
 import type { CopyFlags, Say, Target } from './writing.ts';
 import {
   ChangedError,
@@ -33,7 +33,7 @@ import {
   refuseNested,
   withAttempts,
 } from './writing.ts';
-import { pathAt, type Subtree } from './znode.ts';
+import { pathAt, type Subtree } from '../../subtree/znode.ts';
 
 const MARKER_TEXT = 'zabra tree mv was interrupted here; run it again with the target ';
 

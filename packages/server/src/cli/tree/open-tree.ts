@@ -9,11 +9,11 @@ import { loadBackup } from '../../offline/backup/backup.ts';
 import { isHistory } from '../../offline/stored-history.ts';
 import { openSession, type SessionFlags } from '../../remote/session.ts';
 import { Progress } from '../terminal/progress.ts';
-import { hasExportHeader, readExport } from './export-file.ts';
-import { LiveTree } from './live-tree.ts';
+import { hasExportHeader, readExport } from '../../subtree/export-file.ts';
+import { LiveTree } from '../../subtree/live-tree.ts';
 import { type Place, parsePlace } from './place.ts';
-import { StoredTree } from './stored-tree.ts';
-import type { Subtree, TreeSource } from './znode.ts';
+import { StoredTree } from '../../subtree/stored-tree.ts';
+import type { Subtree, TreeSource } from '../../subtree/znode.ts';
 
 const SNAPSHOT_MAGIC = 'ZKSN';
 

@@ -6,12 +6,12 @@ import { orElse } from '../../config/attempt.ts';
 import { counted, sizeText } from '../../host/amount-text.ts';
 import { type Progress } from '../terminal/progress.ts';
 import { columns } from '../terminal/table.ts';
-import { differences, lasting, withoutSystemZnode } from './comparison.ts';
-import { indentJson } from './json-layout.ts';
-import { Ancestors, everyChild, walk } from './walk.ts';
+import { differences, lasting, withoutSystemZnode } from '../../subtree/comparison.ts';
+import { indentJson } from '../../subtree/json-layout.ts';
+import { Ancestors, everyChild, walk } from '../../subtree/walk.ts';
 import type { Say } from './writing.ts';
-import { withOpenAcls } from './written-tree.ts';
-import { pathAt, type Subtree, type Znode } from './znode.ts';
+import { withOpenAcls } from '../../subtree/written-tree.ts';
+import { pathAt, type Subtree, type Znode } from '../../subtree/znode.ts';
 
 const UNPACKED_BYTES_MAX = 256 << 20;
 

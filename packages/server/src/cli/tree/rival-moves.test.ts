@@ -6,9 +6,9 @@ import { connect, getText, type ZooKeeperClient } from '@zabra/client';
 import { startServers, type TestServers } from '../../testing/index.ts';
 import { Progress } from '../terminal/progress.ts';
 import { hookedClient } from './hooked-client.test-kit.ts';
-import { LiveTree } from './live-tree.ts';
+import { LiveTree } from '../../subtree/live-tree.ts';
 import { move } from './moving.ts';
-import { PlainTree } from './trees.test-kit.ts';
+import { PlainTree } from '../../subtree/trees.test-kit.ts';
 import { copy, type Target } from './writing.ts';
 
 const NAMES = ['/a', '/a/x', '/b'];

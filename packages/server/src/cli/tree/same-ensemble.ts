@@ -5,7 +5,7 @@
 
 import { randomUUID } from 'node:crypto';
 import type { ZooKeeperClient } from '@zabra/client';
-import { hasCode } from './failure.ts';
+import { hasCode } from '../../subtree/failure.ts';
 
 /**
  * `path` is where the second session is about to write. Ensembles that look alike, such as one and

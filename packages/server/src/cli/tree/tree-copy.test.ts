@@ -6,13 +6,13 @@ import { connect, type ZooKeeperClient } from '@zabra/client';
 import fc from 'fast-check';
 import { startServers, type TestServers } from '../../testing/index.ts';
 import { Progress } from '../terminal/progress.ts';
-import { readExport } from './export-file.ts';
-import { LiveTree } from './live-tree.ts';
+import { readExport } from '../../subtree/export-file.ts';
+import { LiveTree } from '../../subtree/live-tree.ts';
 import { move } from './moving.ts';
 import { diff } from './reading.ts';
-import { TreeCopy } from './tree-copy.ts';
-import { type Change, TreeWriter } from './tree-writer.ts';
-import { contentsOf, PlainTree, TREES } from './trees.test-kit.ts';
+import { TreeCopy } from '../../subtree/tree-copy.ts';
+import { type Change, TreeWriter } from '../../subtree/tree-writer.ts';
+import { contentsOf, PlainTree, TREES } from '../../subtree/trees.test-kit.ts';
 import { copy } from './writing.ts';
 
 let servers: TestServers;

@@ -14,16 +14,16 @@ import { Progress } from '../terminal/progress.ts';
 import { parseBytes, parseCount, parseSeconds } from '../terminal/quantities.ts';
 import { repeated, withSession } from '../terminal/session-options.ts';
 import { withCounters } from './counter-options.ts';
-import { exportToFile } from './export-file.ts';
-import { sayClearly } from './failure.ts';
-import { LiveTree } from './live-tree.ts';
+import { exportToFile } from './exporting.ts';
+import { sayClearly } from '../../subtree/failure.ts';
+import { LiveTree } from '../../subtree/live-tree.ts';
 import { move } from './moving.ts';
 import { openSubtree, openTarget, placeOfFile, type SourceFlags } from './open-tree.ts';
 import type { FindFlags, GrepFlags, ListFlags } from './reading.ts';
 import { diff, find, get, grep, list, top } from './reading.ts';
 import { tellWatchers, watch } from './watching.ts';
 import { type CopyFlags, copy, guardAgainstMoves, put } from './writing.ts';
-import type { Subtree } from './znode.ts';
+import type { Subtree } from '../../subtree/znode.ts';
 
 /** The exit codes of `diff` and `grep` match the Unix programs. */
 const EXIT_OTHERWISE = 1;

@@ -10,15 +10,20 @@ import type { ZooKeeperClient } from '@zabra/client';
 import { CREATOR_ALL_ACL, ensurePath, isZooKeeperError, OPEN_ACL_UNSAFE } from '@zabra/client';
 import { counted } from '../../host/amount-text.ts';
 import { type Progress } from '../terminal/progress.ts';
-import { MOVING_NAME, MovingError, SYSTEM_NAME, withoutSystemZnode } from './comparison.ts';
-import { DryRun } from './dry-run.ts';
-import { hasCode } from './failure.ts';
-import { LiveTree } from './live-tree.ts';
+import {
+  MOVING_NAME,
+  MovingError,
+  SYSTEM_NAME,
+  withoutSystemZnode,
+} from '../../subtree/comparison.ts';
+import { DryRun } from '../../subtree/dry-run.ts';
+import { hasCode } from '../../subtree/failure.ts';
+import { LiveTree } from '../../subtree/live-tree.ts';
 import { refuseErasing } from './move-guards.ts';
 import { isSameEnsemble } from './same-ensemble.ts';
-import { type Copied, type ReadZnode, TreeCopy } from './tree-copy.ts';
-import { TreeWriter } from './tree-writer.ts';
-import { pathAt, type Subtree } from './znode.ts';
+import { type Copied, type ReadZnode, TreeCopy } from '../../subtree/tree-copy.ts';
+import { TreeWriter } from '../../subtree/tree-writer.ts';
+import { pathAt, type Subtree } from '../../subtree/znode.ts';
 
 export type Say = (text: string) => void;
 export type Target = Subtree & { readonly tree: LiveTree };

@@ -4,13 +4,11 @@
  * of an export but lacks the final `# end` line, it is rejected as truncated.
  */
 
-import { counted } from '../../host/amount-text.ts';
-import { writeNewFile } from '../../host/new-file.ts';
-import { Progress } from '../terminal/progress.ts';
+import { counted } from '../host/amount-text.ts';
 import { lasting, withoutSystemZnode } from './comparison.ts';
 import { counterText, ENTRY_START, readSubset, znodeText } from './entry-text.ts';
-import { checkOutputName } from './place.ts';
 import { Ancestors, everyChild, walk } from './walk.ts';
+import type { WorkProgress } from './work-progress.ts';
 import { WrittenTree } from './written-tree.ts';
 import { type Fail, readYaml } from './yaml-entries.ts';
 import type { Subtree } from './znode.ts';
@@ -29,23 +27,11 @@ interface Parent {
   writtenCount: number;
 }
 
-export function exportToFile(
-  subtree: Subtree,
-  place: string,
-  file: string,
-  beforeEnd?: () => Promise<void>,
-): Promise<void> {
-  if (/\.snappy$/i.test(file))
-    throw new Error(`Cannot write "${file}": only .gz compression is supported`);
-  checkOutputName(file, false);
-  return writeNewFile(file, exportTree(subtree, place, new Progress('Wrote'), beforeEnd));
-}
-
 /** Ephemerals are left out. If `beforeEnd` rejects, the text lacks its last line. */
 export async function* exportTree(
   subtree: Subtree,
   place: string,
-  progress: Progress,
+  progress: WorkProgress,
   beforeEnd?: () => Promise<void>,
 ): AsyncGenerator<string, void, void> {
   const above = new Ancestors<Parent>();

@@ -6,7 +6,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { PRIVATE_FILE } from '../../host/new-file.ts';
+import { PRIVATE_FILE } from '../host/new-file.ts';
 
 const MEMORY_BYTES = 4 << 20;
 

@@ -8,7 +8,6 @@
  */
 
 import { type Acl, OPEN_ACL_UNSAFE } from '@zabra/client';
-import type { Progress } from '../terminal/progress.ts';
 import {
   aclKey,
   differences,
@@ -24,6 +23,7 @@ import {
 } from './comparison.ts';
 import type { TreeTarget } from './tree-writer.ts';
 import { Ancestors, everyChild, type Visit, walk } from './walk.ts';
+import type { WorkProgress } from './work-progress.ts';
 import { pathAt, type Subtree, type Znode } from './znode.ts';
 
 export interface CopyOptions {
@@ -49,7 +49,7 @@ export interface CopyOptions {
   readonly confirm: (znodes: readonly ReadZnode[]) => Promise<void>;
   /** The most that one sequence counter is raised by; null: none is raised. */
   readonly counterLimit: number | null;
-  readonly progress: Progress;
+  readonly progress: WorkProgress;
 }
 
 export interface ReadZnode {

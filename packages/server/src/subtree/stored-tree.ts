@@ -1,7 +1,7 @@
 /** StoredTree: an in-memory tree, loaded from a snapshot or recovered from a server's files. */
 
 import { JuteWriter } from '@zabra/protocol';
-import type { DataTree } from '../../tree/data-tree.ts';
+import type { DataTree } from '../tree/data-tree.ts';
 import { kindOf, type TreeSource, type Znode } from './znode.ts';
 
 const LENGTH_BYTES = 4;

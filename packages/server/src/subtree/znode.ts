@@ -5,7 +5,7 @@
  */
 
 import type { Acl } from '@zabra/client';
-import { NodeKind, nodeKind } from '../../tree/owner.ts';
+import { NodeKind, nodeKind } from '../tree/owner.ts';
 
 export type ZnodeKind = 'persistent' | 'ephemeral' | 'container' | 'ttl';
 

@@ -1,0 +1,19 @@
+/** Implements `zabra tree export`, which writes a subtree to a file or to standard output. */
+
+import { writeNewFile } from '../../host/new-file.ts';
+import { exportTree } from '../../subtree/export-file.ts';
+import type { Subtree } from '../../subtree/znode.ts';
+import { Progress } from '../terminal/progress.ts';
+import { checkOutputName } from './place.ts';
+
+export function exportToFile(
+  subtree: Subtree,
+  place: string,
+  file: string,
+  beforeEnd?: () => Promise<void>,
+): Promise<void> {
+  if (/\.snappy$/i.test(file))
+    throw new Error(`Cannot write "${file}": only .gz compression is supported`);
+  checkOutputName(file, false);
+  return writeNewFile(file, exportTree(subtree, place, new Progress('Wrote'), beforeEnd));
+}

@@ -1,0 +1,181 @@
+/** Detects problems in the reported states of an ensemble's members. The functions do no I/O. */
+
+import { counterOf, epochOf } from '@zabra/protocol';
+import { counted, sizeText } from '../host/amount-text.ts';
+import { Level } from '../peer/headroom/resource-headroom.ts';
+import { WARNING_RATIO } from '../peer/view/parent-limits.ts';
+import type { LimitRatios, MemberState } from './member-state.ts';
+import { addressOf } from './members.ts';
+
+/** Free disk space should be this multiple of the data size; one snapshot takes the full size. */
+const DISK_FACTOR = 4;
+const DISK_BYTES_MIN = 1 << 30;
+
+/** The alert rules have these too. */
+const QUOTA_WARNING_RATIO = 0.9;
+const SEQUENCE_FAULT_RATIO = 0.95;
+
+export interface Evaluation {
+  readonly digest: ReadonlyMap<MemberState, string>;
+  /** Empty: all is well. */
+  readonly faults: readonly string[];
+  /** Limits that are near; they do not change the exit code. */
+  readonly warnings: readonly string[];
+  /** What could not be checked, and why. */
+  readonly unchecked: readonly string[];
+}
+
+export function evaluate(states: readonly MemberState[]): Evaluation {
+  const faults: string[] = [];
+  for (const state of states) {
+    const address = addressOf(state.place);
+    if (state.role === null) faults.push(`${address} does not serve: ${state.reason}`);
+    faults.push(...integrityFaults(state));
+    const { diskFreeBytes, dataBytes, nonVotingCount = 0 } = state;
+    if (nonVotingCount > 0) {
+      const followers = `${counted(nonVotingCount, 'follower')} without a vote`;
+      faults.push(`${address} has ${followers}. Add them to the members, or stop them`);
+    }
+    const wanted = Math.max(DISK_BYTES_MIN, DISK_FACTOR * (dataBytes ?? 0));
+    if (diskFreeBytes !== null && diskFreeBytes < wanted) {
+      faults.push(
+        `${address} has ${sizeText(diskFreeBytes)} of disk left, expected ${sizeText(wanted)}`,
+      );
+    }
+  }
+  const isAlone = states.every(({ role }) => role === 'standalone' || role === null);
+  const leaders = states.filter(({ role }) => role === 'leader');
+  // Without the configuration, the leader may be among the members that were not asked.
+  const isUnseen = !isAlone && leaders.length === 0 && states[0]?.place.sid === null;
+  if (!isAlone && !isUnseen && leaders.length !== 1)
+    faults.push(`There are ${leaders.length} leaders, expected 1`);
+  const digest = compareDigests(states);
+  const wrong = [...digest].filter(([, text]) => text.startsWith('differs'));
+  if (wrong.length > 0) {
+    const who = wrong.map(([{ place }]) => addressOf(place)).join(', ');
+    faults.push(`The data of ${who} differs from that of the others`);
+  }
+  const unchecked = states.flatMap((state) => uncheckedOf(state, digest.has(state)));
+  if (isUnseen)
+    unchecked.push('the leader: it was not found. List all members, separated by commas');
+  const limits = checkLimits(states);
+  const room = checkHeadroom(states);
+  const warnings = [...room.warnings, ...limits.warnings];
+  return { digest, faults: [...faults, ...room.faults, ...limits.faults], warnings, unchecked };
+}
+
+function checkHeadroom(states: readonly MemberState[]): Pick<Evaluation, 'faults' | 'warnings'> {
+  const faults: string[] = [];
+  const warnings: string[] = [];
+  for (const { place, room } of states) {
+    if (room === null) continue;
+    const address = addressOf(place);
+    for (const resource of ['memory', 'disk'] as const) {
+      const line = (state: string) =>
+        `${address}: ${resource} is ${state}; see its log for details`;
+      if (room[resource] === Level.LOW) warnings.push(line('low'));
+      if (room[resource] === Level.FULL) faults.push(line('full'));
+    }
+    if (room.isSnapshotFailing) faults.push(`${address} cannot write a snapshot; see its log`);
+  }
+  if (states.some(({ room }) => room?.isRefusing === true)) {
+    faults.push(
+      'Writes that grow the data are refused. Delete znodes, or add memory or disk space',
+    );
+  }
+  return { faults, warnings };
+}
+
+/** All members have the same data, so each limit is named once, for the member closest to it. */
+function checkLimits(states: readonly MemberState[]): Pick<Evaluation, 'faults' | 'warnings'> {
+  const highest = (kind: keyof LimitRatios) => {
+    const ratio = Math.max(0, ...states.map(({ limits }) => limits?.[kind] ?? 0));
+    const state = states.find(({ limits }) => limits?.[kind] === ratio);
+    const address = state === undefined ? '' : addressOf(state.place);
+    return { ratio, percent: `${Math.floor(Math.round(ratio * 10_000) / 100)}%`, address };
+  };
+  const [quota, sequence, list] = [highest('quota'), highest('sequence'), highest('childList')];
+  const faults: string[] = [];
+  const warnings: string[] = [];
+  if (sequence.ratio >= WARNING_RATIO) {
+    (sequence.ratio >= SEQUENCE_FAULT_RATIO ? faults : warnings).push(
+      `A sequence counter is at ${sequence.percent} of 2147483647, where sequential creates ` +
+        `fail; the log of ${sequence.address} names the znode`,
+    );
+  }
+  if (list.ratio >= WARNING_RATIO) {
+    warnings.push(
+      `A child list takes ${list.percent} of jute.maxbuffer; the log of ${list.address} names ` +
+        'the znode',
+    );
+  }
+  if (quota.ratio >= QUOTA_WARNING_RATIO) {
+    warnings.push(`A quota is ${quota.percent} used; mntr shows the usage by namespace`);
+  }
+  return { faults, warnings };
+}
+
+function integrityFaults({ place, role, integrity }: MemberState): string[] {
+  // For a member that is not serving, this is already reported as the reason.
+  if (role === null || integrity === null) return [];
+  const address = addressOf(place);
+  return [
+    ...(integrity.isDamaged ? [`${address} has damaged files that are not repaired yet`] : []),
+    ...(integrity.isDiverged ? [`${address} reports that its data may have diverged`] : []),
+  ];
+}
+
+function uncheckedOf(state: MemberState, isCompared: boolean): string[] {
+  const { place, role, version, integrity, digests } = state;
+  if (role === null) return [];
+  const address = addressOf(place);
+  const parts: string[] = [];
+  if (integrity === null) {
+    const isZabra = version?.includes('zabra') === true;
+    const silent =
+      state.watchCount === null ? 'mntr is not allowed, or has failed' : 'its version is too old';
+    parts.push(`damage on ${address}: ${isZabra ? silent : "Apache's servers do not report it"}`);
+  } else if (integrity.scrubState !== 1) {
+    const why = integrity.scrubState === 0 ? 'is off' : 'cannot read all of them';
+    parts.push(`the files of ${address}: the scrub ${why}`);
+  } else if (integrity.scrubPassCount === 0) {
+    parts.push(`the files of ${address}: the scrub has not completed a pass yet`);
+  }
+  if (!isCompared && role !== 'standalone') {
+    const why =
+      digests.size === 0
+        ? 'the word "hash" is not allowed, digests are off, or no digest is recorded yet'
+        : 'no other member has a digest at the same zxid';
+    parts.push(`the data of ${address}: ${why}`);
+  }
+  return parts;
+}
+
+/**
+ * Compares each member at the newest zxid that it shares with the most others. If only two are
+ * compared and they differ, neither counts as correct.
+ */
+function compareDigests(states: readonly MemberState[]): ReadonlyMap<MemberState, string> {
+  const verdicts = new Map<MemberState, string>();
+  const digestsAt = (zxid: string) => states.flatMap(({ digests }) => digests.get(zxid) ?? []);
+  for (const state of states) {
+    let best: { zxid: string; own: string; all: string[] } | null = null;
+    for (const [zxid, own] of state.digests) {
+      const all = digestsAt(zxid);
+      if (all.length >= (best?.all.length ?? 2)) best = { zxid, own, all };
+    }
+    if (best === null) continue;
+    const { zxid, own, all } = best;
+    // The AdminServer's JSON numbers arrive rounded to doubles.
+    const isSame = all.filter((one) => Number(one) === Number(own)).length > all.length / 2;
+    verdicts.set(state, `${isSame ? 'same' : 'differs'} at 0x${zxid}`);
+  }
+  return verdicts;
+}
+
+/** The number of transactions by which a member lags, or a phrase if the epochs differ. */
+export function behind(state: MemberState, states: readonly MemberState[]): string {
+  const newest = Math.max(...states.map(({ zxid }) => zxid));
+  if (epochOf(state.zxid) !== epochOf(newest)) return 'an epoch';
+  return String(counterOf(newest) - counterOf(state.zxid));
+}
