@@ -169,6 +169,16 @@ nightTrial(
   },
 );
 
+trial('the gaps between large znodes are released, also during a replay', async (t) => {
+  for (const dataBytes of [10_000, 40_000, 110_000]) {
+    const filling = new Filling(`/size${dataBytes}`, dataBytes);
+    await t.fillUp(filling, dataBytes);
+    await t.deleteAndWrite(filling, 10);
+  }
+  assert.ok((await t.fillUp(new Filling('/last', 500_000), 500_000)) > 0.6);
+  await t.restartAll();
+});
+
 trial('watches are refused in time, and leave other clients theirs', async (t) => {
   const hoarders = await Promise.all(t.servers.map(connectTo));
   const filling = new Filling('/data', 10_000);

@@ -2,7 +2,7 @@
  * Measures the memory use of the server process periodically, so that the server can react before
  * memory runs out. Near the memory limit, this code measures more often and forces garbage
  * collections. The collections are forced because V8 does not know how little memory is left. V8
- * alone might free unused buffers too late.
+ * alone might free unused buffers too late. Freed memory is then returned to the operating system.
  */
 
 import fs from 'node:fs';
@@ -12,6 +12,7 @@ import v8 from 'node:v8';
 import vm from 'node:vm';
 import { orElse } from '../config/attempt.ts';
 import { memoryLimitBytes } from '../host/memory-limit.ts';
+import { trimMemory } from '../io/memory-trim.ts';
 import type { MemorySample } from '../peer/headroom/memory-headroom.ts';
 
 const FAR_MS = 250;
@@ -24,6 +25,8 @@ const COLLECT_PART = 0.75;
 const GARBAGE_PART = 1 / 32;
 const CRITICAL_PART = 0.88;
 const CRITICAL_COLLECT_MS = 1000;
+/** Trimming may take at most this fraction of the time. */
+const TRIM_TIME_PART = 1 / 20;
 
 /** `configuredBytes` is `zabra.memoryLimit`, 0 if it is not set. The first call is synchronous. */
 export function watchMemory(configuredBytes: number, onSample: (s: MemorySample) => void): void {
@@ -32,6 +35,7 @@ export function watchMemory(configuredBytes: number, onSample: (s: MemorySample)
   let collectedAtMs = 0;
   /** The least that was allocated since the last collection. */
   let floorBytes = 0;
+  let trimAtMs = 0;
   const look = (): void => {
     const nowMs = performance.now();
     if (nowMs > limitAtMs + LIMIT_MS) [limit, limitAtMs] = [limitOf(configuredBytes), nowMs];
@@ -44,6 +48,12 @@ export function watchMemory(configuredBytes: number, onSample: (s: MemorySample)
       collectGarbage();
       usage = usageNow();
       [collectedAtMs, floorBytes] = [nowMs, usage.allocatedBytes];
+    }
+    if (part > COLLECT_PART && nowMs >= trimAtMs) {
+      const startMs = performance.now();
+      trimMemory();
+      trimAtMs = startMs + (performance.now() - startMs) / TRIM_TIME_PART;
+      usage = usageNow();
     }
     onSample({ ...limit, ...usage });
     setTimeout(look, part > NEAR_PART ? NEAR_MS : FAR_MS).unref();
