@@ -36,6 +36,13 @@ export async function bitnamiPart(bed: Bed): Promise<void> {
       await release.helm(step, 'rollback my');
       await runs(step, release, 'Apache');
     });
+    await transcript.step('B04a', 'the same upgrade and rollback again', async (step) => {
+      await release.helm(step, `${TAKE_OVER},replicaCount=3`);
+      await runs(step, release, 'Zabra');
+      await release.helm(step, 'test my');
+      await release.helm(step, 'rollback my 1');
+      await runs(step, release, 'Apache');
+    });
     await transcript.step('B05', 'K3: our image under their chart', async (step) => {
       await release.helm(
         step,

@@ -106,7 +106,7 @@ export class Learning extends RoleHost implements LearnerHost {
   }
 
   get configVersion(): number {
-    return this.parts.membership.committed.version;
+    return this.campaign.staticMembers.versionFor(this.masterSid, this.parts.membership.committed);
   }
 
   /**

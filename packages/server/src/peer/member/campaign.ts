@@ -32,6 +32,7 @@ import { ReadOnlyService } from '../clients/read-only-service.ts';
 import { Candidacy } from './candidacy.ts';
 import type { MemberContext } from './member-context.ts';
 import { PendingConfig } from './pending-config.ts';
+import { StaticMembers } from './static-members.ts';
 
 /** Names that do not resolve and members that are missing are tried again at least this often. */
 const POLL_MAX_MS = 2000;
@@ -45,6 +46,7 @@ export class Campaign implements ElectionHost, MeshHost {
   /** The epochs claimed by members, which are few. */
   readonly claimedEpochs = new ClaimedEpochs();
   readonly histories = new OtherHistories();
+  readonly staticMembers = new StaticMembers();
   /** The local history has no client writes and is to be replaced by another member's. */
   isYielding = false;
   readonly #parts: MemberContext;
@@ -294,6 +296,7 @@ export class Campaign implements ElectionHost, MeshHost {
     if (this.#election.looking) this.#learn(sid, notification, pendingText);
     if (this.memberSids.includes(sid)) {
       this.#versions.set(sid, version);
+      this.staticMembers.onVote(sid, notification.config);
       this.#candidacy.onHeard(sid, gapZxid);
       this.claimedEpochs.onVote(sid, notification);
       if (this.histories.onVote(sid, notification, history)) this.#onData();
