@@ -46,6 +46,11 @@ export class SnapshotTrigger {
     this.#snapshotBytes = -1;
   }
 
+  /** A snapshot is complete, so its size replaces that of the previous one. */
+  onSnapshot(): void {
+    this.#snapshotBytes = -1;
+  }
+
   /** Counts one entry. `fileBytes` is the padded size of the log files since the last `reset`. */
   onAppend(fileBytes: number): boolean {
     this.#entries++;

@@ -20,7 +20,7 @@ export interface StorageOptions {
   readonly snapCount: number;
   /** Up to this many entries, a snapshot waits until the log is as large as the previous one. */
   readonly snapCountMax?: number | undefined;
-  /** The total log size that has the same effect; 0 or less disables it. */
+  /** The total log size at which a snapshot is always due; 0 or less disables it. */
   readonly snapSizeLimitBytes: number;
   /** The file size at which the log rolls without a snapshot; 0 or less disables it. */
   readonly txnLogSizeLimitBytes: number;

@@ -437,6 +437,7 @@ export class Storage {
   }
 
   #onSnapshot(): void {
+    this.#parts.trigger.onSnapshot();
     for (const next of this.#untilSnapshot.splice(0)) next();
     this.#tellSynced();
   }
