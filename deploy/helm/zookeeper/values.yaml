@@ -238,6 +238,22 @@ restore:
   # claims.
   backup: ''
 
+# The web console; see docs/console.md.
+console:
+  enabled: false
+  allowEdits: false
+  # The address of your Ingress, such as https://zk.example.com. If it is set, the chart creates the
+  # Service FULLNAME-console. Otherwise the console is reachable only by "kubectl port-forward".
+  url: ''
+  # A Secret with the key "token". Without one, the pod's log shows a random token.
+  existingSecret: ''
+  # Default: the resources of the servers.
+  resources: {}
+  # For --admin, and for --history with a volume that has a scheduled backup.
+  extraArgs: []
+  extraVolumes: []
+  extraVolumeMounts: []
+
 pdb:
   create: true
   # If set, it is used instead of maxUnavailable.

@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources 7c74969651eebc62
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set console.enabled=true --set console.url=https://zk.example.com --set console.existingSecret=zk-console --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources 966706e0cf4af294
 ---
 # Source: zookeeper/templates/network-policy.yaml
 apiVersion: networking.k8s.io/v1
@@ -168,6 +168,26 @@ spec:
     requests:
       storage: 20Gi
 ---
+# Source: zookeeper/templates/console.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: "my-zookeeper-console"
+  labels:
+    app.kubernetes.io/component: console
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+spec:
+  selector:
+    app.kubernetes.io/component: console
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/name: zookeeper
+  ports:
+  - name: http
+    port: 2180
+    targetPort: http
+---
 # Source: zookeeper/templates/services.yaml
 apiVersion: v1
 kind: Service
@@ -326,6 +346,86 @@ spec:
     app.kubernetes.io/instance: "my"
     app.kubernetes.io/component: zookeeper
     statefulset.kubernetes.io/pod-name: my-zookeeper-5
+---
+# Source: zookeeper/templates/console.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: "my-zookeeper-console"
+  labels:
+    app.kubernetes.io/component: console
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+spec:
+  replicas: 1
+  strategy:
+    type: Recreate
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: console
+      app.kubernetes.io/instance: my
+      app.kubernetes.io/name: zookeeper
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: console
+        app.kubernetes.io/instance: my
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: zookeeper
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+      - name: console
+        image: "localhost/zabra:0.3.0"
+        imagePullPolicy: IfNotPresent
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+        command: [zabra, console]
+        args:
+        - --listen=0.0.0.0:2180
+        - --behind-proxy
+        - "--url=https://zk.example.com"
+        - --token-file=/etc/zookeeper/console/token
+        - "my-zookeeper-1.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-2.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-3.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-4.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-5.my-zookeeper-headless.default.svc.cluster.local:2181"
+        ports:
+        - name: http
+          containerPort: 2180
+        readinessProbe:
+          tcpSocket:
+            port: http
+        resources:
+          limits:
+            memory: 1Gi
+          requests:
+            cpu: 500m
+            memory: 1Gi
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - name: tmp
+          mountPath: /tmp
+        - name: console
+          mountPath: /etc/zookeeper/console
+          readOnly: true
+      volumes:
+      - name: tmp
+        emptyDir: {}
+      - name: console
+        secret:
+          secretName: "zk-console"
 ---
 # Source: zookeeper/templates/stateful-set.yaml
 apiVersion: apps/v1

@@ -151,6 +151,7 @@ says 'a stopped ensemble does not start smaller' 'stopped with 3 pods' 'upgrade 
 said 'a rollback is told the size before the stop' 3 \
   kubectl get configmap s-zookeeper --output 'jsonpath={.data.replicas}'
 says 'a size of null is refused' 'replicaCount is null' 'upgrade s' '--set replicaCount=null'
+says 'blank persistence is refused' 'null or blank' 'upgrade s' '--set persistence.enabled=null'
 says 'it starts with its size' 'post-upgrade hooks failed' 'upgrade s' '--set replicaCount=3'
 kubectl create namespace b >/dev/null
 helm -n b install my test/system/kubernetes/bitnami/chart --set reference=none >/dev/null

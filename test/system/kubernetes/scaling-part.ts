@@ -19,6 +19,17 @@ tls:
   client: { enabled: true }
   quorum: { enabled: true }
 backup: { enabled: true, size: 5Gi }
+console: { enabled: true }
+`;
+
+const CONSOLE_SCRIPT = `const call = async (name, body, key = '') => {
+  const headers = { 'X-Zabra-Token': 'TOKEN', 'X-Zabra-Visitor': key };
+  const request = { method: 'POST', headers, body: JSON.stringify(body) };
+  return await (await fetch('http://127.0.0.1:2180/api/' + name, request)).json();
+};
+console.log((await call('head', { path: '/' })).error);
+const { result } = await call('sign-in', { scheme: 'sasl', user: 'app', password: 'secret' });
+console.log(JSON.stringify(await call('head', { path: '/' }, result.key)));
 `;
 
 export async function scalingPart(bed: Bed): Promise<void> {
@@ -73,6 +84,16 @@ async function install(release: Release): Promise<void> {
     const list = `bash -c '${anonymous} zabra tree ls ${service}:2281/'`;
     const { output } = await release.exec(step, 0, list, { code: 1 });
     step.matches('K2: a client without a login is refused', output, /requires authentication/);
+  });
+  await bed.transcript.step('S01a', 'the console, over TLS and with SASL', async (step) => {
+    const deployment = `deployment/${set}-console`;
+    await release.kubectl(step, `rollout status ${deployment}`);
+    const tokenOf = `kubectl -n ${namespace} logs ${deployment} | grep -o 'token=.*'`;
+    const { stdout } = await step.command(`until ${tokenOf}; do sleep 1; done`);
+    bed.write('console.mjs', CONSOLE_SCRIPT.replace('TOKEN', stdout.trim().slice('token='.length)));
+    const node = 'node --input-type=module <console.mjs';
+    const { output } = await release.kubectl(step, `exec -i ${deployment} -- ${node}`);
+    step.matches('only a visitor with a login reads', output, /require a login[^]*"czxid"/);
   });
   const read = (name: string): string => readFileSync(join(bed.folder, name), 'utf8');
   const tls = { ca: read('ca.crt'), cert: read('zk.crt'), key: read('zk.key') };

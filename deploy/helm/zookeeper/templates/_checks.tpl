@@ -14,6 +14,9 @@
 {{- if kindIs "invalid" $values.replicaCount -}}
 {{- fail "replicaCount is null. Set it to the number of servers, or to 0 to stop them" -}}
 {{- end -}}
+{{- if kindIs "invalid" ($values.persistence).enabled -}}
+{{- fail "persistence.enabled is null or blank. Set it to true, or to false if the data may be lost with the pods" -}}
+{{- end -}}
 {{- $users := "enabled serverUsers serverPasswords existingSecret" -}}
 {{- range list
   (list "auth" $values.auth "existingSecret client quorum")
@@ -167,7 +170,7 @@
 {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items -}}
 {{- $ordinal := trimPrefix $prefix .metadata.name -}}
 {{- if and (hasPrefix $prefix .metadata.name) (regexMatch "^[0-9]+$" $ordinal) (ge (atoi $ordinal) (add $first $size)) -}}
-{{- fail (printf "The claim %s belongs to no pod of replicaCount=%d, and its old data could start a second ensemble. Correct replicaCount, or delete the claim" .metadata.name (int $.Values.replicaCount)) -}}
+{{- fail (printf "The claim %s belongs to no pod of replicaCount=%d, and its old data could start a second ensemble. If a rollback to Bitnami's chart has removed its pod, keep the claim and undo that with another helm rollback. Otherwise correct replicaCount, or delete the claim" .metadata.name (int $.Values.replicaCount)) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -208,7 +211,7 @@
   extraEnvVarsSecret extraVolumes extraVolumeMounts initContainers sidecars serviceAccount
   automountServiceAccountToken jobs startupProbe readinessProbe livenessProbe podSecurityContext
   containerSecurityContext service externalAccess persistence dataLogDir
-  persistentVolumeClaimRetentionPolicy backup restore pdb tls networkPolicy metrics` -1 -}}
+  persistentVolumeClaimRetentionPolicy backup restore console pdb tls networkPolicy metrics` -1 -}}
 {{- $found := list -}}
 {{- range $key, $value := .Values -}}
 {{- if and $value (not (has $key $known)) }}{{ $found = append $found $key }}{{ end -}}

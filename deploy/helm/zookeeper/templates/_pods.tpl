@@ -37,13 +37,17 @@ imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext: {{- include "zookeeper.securityContext" (dict "root" . "context" .Values.containerSecurityContext) | nindent 2 }}
 {{- end -}}
 
+{{- define "zookeeper.tlsFlags" -}}
+-Dzookeeper.client.secure=true -Dzookeeper.ssl.keyStore.location=/etc/zookeeper/tls/tls-combined.pem -Dzookeeper.ssl.trustStore.location=/etc/zookeeper/tls/ca.crt
+{{- end -}}
+
 {{- /* Takes root, own (a map) and extra (a list). Server-side apply refuses a name that is repeated. */ -}}
 {{- define "zookeeper.env" -}}
 {{- $root := .root -}}
 {{- $env := merge (dict "ZK_CLI_COMPAT" "" "ZABRA_FIRST_ORDINAL" (include "zookeeper.firstOrdinal" $root)) (.own | default dict) -}}
 {{- $flags := list -}}
 {{- if $root.Values.tls.client.enabled -}}
-{{- $flags = list "-Dzookeeper.client.secure=true" "-Dzookeeper.ssl.keyStore.location=/etc/zookeeper/tls/tls-combined.pem" "-Dzookeeper.ssl.trustStore.location=/etc/zookeeper/tls/ca.crt" -}}
+{{- $flags = list (include "zookeeper.tlsFlags" $root) -}}
 {{- end -}}
 {{- range $kind, $login := include "zookeeper.logins" $root | fromYaml -}}
 {{- $_ := set $env $login.enableVariable "yes" -}}
