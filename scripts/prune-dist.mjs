@@ -20,6 +20,8 @@ for (const [compiled, sources] of FOLDERS) {
   for (const name of readdirSync(compiled, { recursive: true })) {
     const match = /^(.*)\.(?:js|js\.map|d\.ts|d\.ts\.map)$/.exec(name);
     if (match === null || existsSync(join(sources, `${match[1]}.ts`))) continue;
+    // build-page.mjs writes this bundle.
+    if (match[1] === join('page', 'main')) continue;
     rmSync(join(compiled, name));
     console.log(`removed ${join(compiled, name)}, whose source no longer exists`);
   }

@@ -7,6 +7,7 @@ cd "$(dirname "$0")/.."
 
 SUITES=(
   'packages/server/src/cli/*'
+  packages/server/src/cli/console
   packages/server/src/cli/container/pod
   packages/server/src/cli/doctor
   packages/server/src/cli/ensemble

@@ -18,6 +18,7 @@ UNIT_SUITES=(
   packages/server/src/cli/toolkits
   packages/server/src/cli/top
   packages/server/src/config
+  packages/server/src/console
   packages/server/src/io
   packages/server/src/log
   packages/server/src/ops

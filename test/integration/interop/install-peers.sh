@@ -3,8 +3,8 @@
 # shell (Debian), Apache ZooKeeper 3.9.5 and 3.10.0, older Java clients and Curator (Maven
 # Central), kazoo and its published tests (PyPI) with pure-sasl, chdb (PyPI), node-zookeeper-client
 # (npm), the Go client and its tests (Go modules), the openssl command, which makes the
-# certificates, systemd's containers and Prometheus (Debian), and kustomize, helm and Porcupine (Go
-# modules).
+# certificates, systemd's containers, Prometheus and Chromium (Debian), and kustomize, helm and
+# Porcupine (Go modules).
 #
 # Uses package registries only through their standard clients. An unavailable peer is an error,
 # never a skip. Everything except Debian's packages goes into a cache that this user's checkouts
@@ -86,6 +86,10 @@ install_kerberos() {
 
 install_prometheus() {
   command -v prometheus >/dev/null || apt_install prometheus
+}
+
+install_chromium() {
+  command -v chromium >/dev/null || apt_install chromium fonts-dejavu-core
 }
 
 install_kazoo() {
@@ -435,6 +439,7 @@ timed "kazoo $kazoo_version" install_kazoo
 timed "pure-sasl $pure_sasl_version" install_pure_sasl
 timed "chdb-core $chdb_version" install_chdb
 timed 'Prometheus (Debian)' install_prometheus
+timed 'Chromium (Debian)' install_chromium
 timed 'openssl' install_openssl
 timed "node-zookeeper-client $node_client_version" install_node_client
 for version in "${apache_versions[@]}"; do

@@ -35,6 +35,7 @@ const RUN_AS_THEY_STAND: readonly (readonly [test: string, ...pages: string[]])[
   ],
   ['test/integration/interop/migration.test.ts', 'docs/migration.md'],
   ['test/integration/process/tools-page.test.ts', 'docs/tools.md', 'docs/backups.md'],
+  ['test/integration/console/manual.test.ts', 'docs/console.md'],
   ['test/system/kubernetes/page.ts', 'docs/kubernetes-tutorial.md'],
 ];
 /** Tests that run the same commands with their own names and files. */

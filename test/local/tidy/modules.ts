@@ -28,6 +28,10 @@ function withNode(name: string, below: readonly string[], packages: readonly str
   return [name, { ...pure(name, below)[1], usesNode: true, packages }];
 }
 
+function inBrowser(name: string, below: readonly string[]): Entry {
+  return [name, { ...pure(name, below)[1], packages: ['diff', 'preact', 'preact/hooks'] }];
+}
+
 const CLIENT = ['client', 'client/session'];
 const LAYER_2 = ['server/tree', 'server/zab', 'server/log'];
 const CORE = ['protocol', ...LAYER_2, 'server/ops', 'server/peer'];
@@ -60,7 +64,13 @@ export const MODULES: ReadonlyMap<string, Module> = new Map([
   withNode('server/remote', [...HOST, ...CLIENT, 'server/offline']),
   withNode('server/subtree', [...HOST, ...CLIENT], ['yaml']),
   withNode('server/daemon', [...HOST, ...CLIENT, 'server/admin']),
-  withNode('server/cli', [...ACCESS, 'server/admin', 'server/daemon', 'server/sim'], ['commander']),
+  withNode('server/console', ACCESS),
+  inBrowser('server/page', ['server/host', 'server/subtree', 'server/console']),
+  withNode(
+    'server/cli',
+    [...ACCESS, 'server/console', 'server/admin', 'server/daemon', 'server/sim'],
+    ['commander'],
+  ),
   withNode('server/bin', ['server/cli']),
 ]);
 
@@ -137,7 +147,7 @@ export function importViolation(source: Source, specifier: string): string | nul
 /** The imports between folders that are part of a cycle. Imports of types count too. */
 export function folderCycles(sources: readonly Source[]): string[] {
   const edges = sources.flatMap((source) => {
-    const targets = importsOf(source).filter((specifier) => /^\..*\.ts$/.test(specifier));
+    const targets = importsOf(source).filter((specifier) => /^\..*\.tsx?$/.test(specifier));
     return targets
       .map((specifier) => resolveImport(source.path, specifier))
       .map((target) => ({

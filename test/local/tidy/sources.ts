@@ -3,7 +3,7 @@
  * generated. Paths are relative to the root, with forward slashes.
  */
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 export interface Source {
@@ -17,7 +17,7 @@ const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
 const FOREIGN =
   /^(?:\.git|data|coverage|\.cache|test\/golden)$|(?:^|\/)(?:node_modules|dist|older)$/;
 const WRITTEN_BY_TOOLS = new Set(['package-lock.json']);
-const TEXT = /\.(?:ts|mjs|js|json|md|sh|txt|yaml|yml|cfg|css|html|svg)$|\.ci\/run$|^bin\//;
+const TEXT = /\.(?:tsx?|mjs|js|json|md|sh|txt|yaml|yml|cfg|css|html|svg)$|\.ci\/run$|^bin\//;
 
 /** All files, in a fixed order. */
 export function readSources(): readonly Source[] {
@@ -37,6 +37,11 @@ function collect(folder: string, sources: Source[]): void {
   }
 }
 
+/** For files that are not text. */
+export function exists(path: string): boolean {
+  return existsSync(ROOT + path);
+}
+
 /** 1 for the first line. */
 export function lineAt(text: string, index: number): number {
   return text.slice(0, index).split('\n').length;
@@ -49,5 +54,5 @@ export function matches(source: Source, pattern: RegExp): string[] {
   });
 }
 
-export const isTypeScript = (path: string): boolean => path.endsWith('.ts');
+export const isTypeScript = (path: string): boolean => /\.tsx?$/.test(path);
 export const isTest = (path: string): boolean => /\.test(?:-kit)?\.ts$/.test(path);

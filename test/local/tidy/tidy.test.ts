@@ -21,7 +21,7 @@ import {
 } from './modules.ts';
 import { scenarioFaults, scenarioRows } from './quorum-scenarios.ts';
 import { RECOMMENDATIONS, recommendationRows } from './recommendations.ts';
-import { isTest, isTypeScript, matches, readSources, type Source } from './sources.ts';
+import { exists, isTest, isTypeScript, matches, readSources, type Source } from './sources.ts';
 import { bannedWords } from './words.ts';
 
 const COLUMNS_MAX = 100;
@@ -37,7 +37,7 @@ const HEAD_CHARACTERS_MIN = 30;
 
 const sources = readSources();
 const byPath: ReadonlyMap<string, Source> = new Map(sources.map((source) => [source.path, source]));
-const code = sources.filter(({ path }) => /\.(?:ts|mjs|sh)$/.test(path));
+const code = sources.filter(({ path }) => /\.(?:tsx?|mjs|sh)$/.test(path));
 const moduleSources = code.filter(({ path }) => isTypeScript(path) && moduleOf(path) !== undefined);
 
 function expectNone(broken: readonly string[]): void {
@@ -76,7 +76,7 @@ rule('no file is named for being of use', sources, ({ path }) => {
 
 rule('file names are words in lower case with hyphens', moduleSources, ({ path }) => {
   const name = path.slice(path.lastIndexOf('/') + 1);
-  return /^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.test|\.test-kit)?\.ts$/.test(name) ? [] : [path];
+  return /^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.test|\.test-kit)?\.tsx?$/.test(name) ? [] : [path];
 });
 
 rule('only the entry points of packages are called index', moduleSources, ({ path }) => {
@@ -123,6 +123,7 @@ test('every source is reachable from an entry point, or is used only by tests', 
     ...ENTRY_POINTS,
     'packages/server/src/bin/zabra.ts',
     'packages/server/src/bin/zk-cli.ts',
+    'packages/server/src/page/main.tsx',
     ...moduleSources.filter(({ path }) => isTest(path)).map(({ path }) => path),
   ];
   const visit = (path: string, fromTest: boolean): void => {
@@ -188,6 +189,7 @@ rule('every link within the documents leads to a file and a heading', sources, (
   return [...links].flatMap(([link, file = '', anchor]) => {
     const target = file === '' ? path : resolveImport(`${folder}x`, file).replace(/\/$/, '');
     if (target === 'LICENSE') return [];
+    if (target.endsWith('.png')) return exists(target) ? [] : [`${path} has ${link}`];
     const page = byPath.get(target);
     const isThere = page !== undefined || sources.some((one) => one.path.startsWith(`${target}/`));
     const isHeading = anchor === undefined || anchorsOf(page?.text ?? '').has(decodeURI(anchor));

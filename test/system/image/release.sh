@@ -97,6 +97,7 @@ packages() {
     s.on('listening', () => { console.log(s.address().port); s.close(); }); ''" | tail -n 1)
   "$program" server "$port" "$empty/data" >"$LAB/server.log" 2>&1 &
   SERVER=$!
+  ADDRESS=127.0.0.1:$port
   check 'its server serves' wait_for 60 sh -c "'$program' word srvr 127.0.0.1:$port | grep Mode"
   matches 'its shell writes' '^Created /a$' \
     sh -c "'$program' shell -server 127.0.0.1:$port create /a hello 2>&1"
@@ -110,6 +111,12 @@ EOF
   check 'the oldest compiler is installed' npm install --silent --prefer-offline --no-audit \
     --no-fund --prefix "$LAB/oldest" typescript@5.0.4
   client 'from packages' "$empty"
+  console 'from packages' "$program" "$ADDRESS"
+}
+
+# console WHENCE PROGRAM SERVER: the installed console works in a browser.
+console() {
+  check "its console $1 shows a znode" node test/dist/integration/console/installed.js "$2" "$3"
 }
 
 # client WHENCE FOLDER: what is installed there is typed for old and new compilers, and reads.
@@ -157,6 +164,7 @@ from_git() {
   check 'the client is installed from a git address' npm install --silent --prefer-offline \
     --no-audit --no-fund --prefix "$cloned" "@zabra/client@git+file://$CHECKOUT"
   client 'from git' "$cloned"
+  console 'from git' "$cloned/node_modules/.bin/zabra" "$ADDRESS"
   matches 'the program comes with it' "^3\.9\.5-zabra\.$VERSION-" \
     "$cloned/node_modules/.bin/zabra" version
   cat >"$cloned/servers.ts" <<EOF

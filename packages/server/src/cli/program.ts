@@ -25,6 +25,7 @@ const OWN_TERMINAL: readonly string[] = ['ensemble', 'server', 'shell'];
 const LAZY = {
   status: async () => (await import('./status/status-main.ts')).statusCommand(),
   top: async () => (await import('./top/top-main.ts')).topCommand(),
+  console: async () => (await import('./console/console-main.ts')).consoleCommand(),
   tree: async () => (await import('./tree/tree-main.ts')).treeCommand(),
   snapshot: async () => (await import('./snapshot/snapshot-main.ts')).snapshotCommand(),
   check: async () => (await import('./check/check-main.ts')).checkCommand(),
@@ -133,6 +134,7 @@ function addServers(program: Command): void {
     )
     .option('--data <directory>', 'Directory for data and logs', './data')
     .option('--servers <count>', 'Number of servers', '3')
+    .option('--no-console', 'Do not start the web console, which uses the first client port + 1100')
     .action(async (options: EnsembleOptions) => {
       await (await import('./ensemble/ensemble-main.ts')).runEnsemble(options);
     });
@@ -154,6 +156,7 @@ function addData(program: Command): void {
 
 function addOperations(program: Command): void {
   addLazy(program, 'status', 'Show the role, lag and health of every member');
+  addLazy(program, 'console', 'Serve a web console for an ensemble');
   addLazy(program, 'top', 'Show the busiest hosts, clients and paths');
   const handOver = program
     .command('hand-over')

@@ -57,6 +57,8 @@ export function parseSrvr(text: string) {
     zxid: field('Zxid') ?? '',
     /** Excludes the connection of this query. */
     clientCount: Math.max(0, Number(field('Connections') ?? 1) - 1),
+    receivedCount: Number(field('Received') ?? 0),
+    znodeCount: Number(field('Node count') ?? 0),
   };
 }
 

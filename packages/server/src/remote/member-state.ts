@@ -31,6 +31,16 @@ interface Room {
   readonly isSnapshotFailing: boolean;
 }
 
+/** Values that only the console shows; null where they are not reported. */
+interface Figures {
+  readonly receivedCount: number;
+  readonly znodeCount: number;
+  readonly ephemeralCount: number | null;
+  /** The used fraction of the memory for data and watches. */
+  readonly memoryRatio: number | null;
+  readonly diskHeadroomBytes: number | null;
+}
+
 export interface MemberState {
   readonly place: MemberPlace;
   readonly version: string | null;
@@ -51,6 +61,8 @@ export interface MemberState {
   readonly limits: LimitRatios | null;
   /** Null where it does not report it. */
   readonly room: Room | null;
+  /** Absent while it does not serve. */
+  readonly figures?: Figures;
   /** Why it does not serve; empty when it does. */
   readonly reason: string;
 }
@@ -96,7 +108,7 @@ export async function askMember(place: MemberPlace, options: AskOptions): Promis
     const reason = (error as Error).message;
     return { place, version: null, role: null, zxid: 0, clientCount: null, ...NOTHING, reason };
   }
-  const { mode: role, version, zxid, clientCount } = parseSrvr(answer);
+  const { mode: role, version, zxid, clientCount, ...counts } = parseSrvr(answer);
   const known = { place, version: version?.replace(/-[0-9a-f]{40}.*$|,.*$/, '') ?? null, role };
   if (role === null) {
     // Only the AdminServer answers while a member does not serve.
@@ -124,7 +136,17 @@ export async function askMember(place: MemberPlace, options: AskOptions): Promis
     integrity: integrityOf(facts),
     limits: limitsOf(facts),
     room: roomOf(facts),
+    figures: { ...counts, ...figuresOf(number) },
     reason: '',
+  };
+}
+
+function figuresOf(number: (name: string) => number | null) {
+  const capacity = number('zabra_memory_capacity_bytes') ?? 0;
+  return {
+    ephemeralCount: number('ephemerals_count'),
+    memoryRatio: capacity > 0 ? (number('zabra_memory_used_bytes') ?? 0) / capacity : null,
+    diskHeadroomBytes: number('zabra_disk_headroom_bytes'),
   };
 }
 

@@ -27,7 +27,7 @@ export async function findMembers(
   flags: SessionFlags,
 ): Promise<readonly MemberPlace[]> {
   const isSecure = wordTlsOf(flags) !== null;
-  const named = withoutChroot(servers).split(',').map(placeOf);
+  const named = placesOf(servers);
   try {
     const client = await openSession(withoutChroot(servers), flags, CONNECT_MS_MAX);
     try {
@@ -70,6 +70,11 @@ export function placeOfMember(member: Member, isSecure: boolean, port: number): 
   const at = isSecure ? member.secureClient : member.client;
   const host = at === null || isEveryHost(at.host) ? hostOf(member) : at.host;
   return { sid: member.sid, host, port: at?.port ?? port };
+}
+
+/** The servers of a connect string. */
+export function placesOf(servers: string): readonly MemberPlace[] {
+  return withoutChroot(servers).split(',').map(placeOf);
 }
 
 function placeOf(text: string): MemberPlace {

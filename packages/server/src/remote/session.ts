@@ -7,7 +7,13 @@
 import fs from 'node:fs';
 import process from 'node:process';
 import type { ConnectionOptions } from 'node:tls';
-import { connect, type Identity, isZooKeeperError, type ZooKeeperClient } from '@zabra/client';
+import {
+  type ConnectOptions,
+  connect,
+  type Identity,
+  isZooKeeperError,
+  type ZooKeeperClient,
+} from '@zabra/client';
 import { attempt } from '../config/attempt.ts';
 import { KerberosClient } from '../io/kerberos/kerberos-client.ts';
 import { clientLimits, clientSecurity, clientTls } from './client-configuration.ts';
@@ -42,14 +48,22 @@ export async function openSession(
 function sessionSettings({ auth, secure }: SessionFlags) {
   const { tls, sasl } = clientSecurity('', process.env, warnOnce);
   const kerberos = sasl !== null && 'krb5' in sasl ? new KerberosClient(sasl) : null;
-  const options = {
-    auth: auth.flatMap(identitiesOf),
+  const transport = {
     ...(secure === true || tls !== null ? { tls: tls ?? clientTls(process.env) } : {}),
-    ...(sasl !== null && 'password' in sasl ? { sasl } : {}),
-    saslMechanism: kerberos?.mechanism,
     ...clientLimits('', process.env, warnOnce),
   };
-  return { options, kerberos };
+  const options = {
+    ...transport,
+    auth: auth.flatMap(identitiesOf),
+    ...(sasl !== null && 'password' in sasl ? { sasl } : {}),
+    saslMechanism: kerberos?.mechanism,
+  };
+  return { transport, options, kerberos };
+}
+
+/** The TLS settings and size limits of a session, without any login. */
+export function transportOf(flags: SessionFlags): ConnectOptions {
+  return sessionSettings(flags).transport;
 }
 
 /** Writes to standard error, unless this process has written that text before. */

@@ -9,7 +9,6 @@ const LENGTH_BYTES = 4;
 export class StoredTree implements TreeSource {
   readonly hasSystemZnode = true;
   readonly #tree: DataTree;
-  readonly #writer = new JuteWriter(1024);
 
   constructor(tree: DataTree) {
     this.#tree = tree;
@@ -24,30 +23,37 @@ export class StoredTree implements TreeSource {
   }
 
   #znode(path: string): Znode | null {
-    const { nodes, acls } = this.#tree;
+    const { nodes } = this.#tree;
     const ref = nodes.find(path);
     if (ref === 0) return null;
     const children: string[] = [];
     nodes.forEachChild(ref, (_, name) => children.push(name));
-    return {
-      data: this.#data(ref),
-      acl: acls.get(nodes.aclId(ref)) ?? [],
-      ...kindOf(nodes.ownerHi(ref), nodes.ownerLo(ref)),
-      counter: nodes.cversion(ref),
-      version: nodes.version(ref),
-      mtimeMs: nodes.mtimeMs(ref),
-      children,
-      isDataOmitted: false,
-    };
+    return { ...storedZnode(this.#tree, ref), children };
   }
+}
 
-  #data(ref: number): Uint8Array | null {
-    const { nodes } = this.#tree;
-    const length = nodes.dataBytes(ref);
-    if (length < 0) return null;
-    const w = this.#writer;
-    w.reset();
-    nodes.writeData(ref, w);
-    return w.buffer.slice(LENGTH_BYTES, LENGTH_BYTES + length);
-  }
+/** Without its children. */
+export function storedZnode(tree: DataTree, ref: number): Znode {
+  const { nodes, acls } = tree;
+  return {
+    data: storedData(tree, ref),
+    acl: acls.get(nodes.aclId(ref)) ?? [],
+    ...kindOf(nodes.ownerHi(ref), nodes.ownerLo(ref)),
+    counter: nodes.cversion(ref),
+    version: nodes.version(ref),
+    mtimeMs: nodes.mtimeMs(ref),
+    children: [],
+    isDataOmitted: false,
+  };
+}
+
+const writer = new JuteWriter(1024);
+
+/** Returns a copy of a znode's data. */
+export function storedData({ nodes }: DataTree, ref: number): Uint8Array | null {
+  const length = nodes.dataBytes(ref);
+  if (length < 0) return null;
+  writer.reset();
+  nodes.writeData(ref, writer);
+  return writer.buffer.slice(LENGTH_BYTES, LENGTH_BYTES + length);
 }

@@ -49,6 +49,8 @@ export interface CopyOptions {
   readonly confirm: (znodes: readonly ReadZnode[]) => Promise<void>;
   /** The most that one sequence counter is raised by; null: none is raised. */
   readonly counterLimit: number | null;
+  /** The client's limit; ZooKeeper's default if it is not given. */
+  readonly requestBytesMax?: number | undefined;
   readonly progress: WorkProgress;
 }
 
@@ -85,6 +87,9 @@ interface Place {
 
 /** A create is longer than a `setData`, so the largest data that servers take may not fit it. */
 const CREATED_BYTES_MAX = 1_040_000;
+const REQUEST_BYTES_DEFAULT = 1_048_575;
+/** The header, two lengths and the version of a `setData`. */
+const SET_DATA_OVERHEAD_BYTES = 20;
 
 export class TreeCopy {
   readonly #options: CopyOptions;
@@ -141,12 +146,25 @@ export class TreeCopy {
       );
       return;
     }
+    if (from !== null && (present === null || isOtherData(from, present)))
+      this.#checkSize(path, from);
     if (from !== null && present !== null) await this.#change(path, from, present);
     else if (from !== null) await this.#create(path, from);
     else if (present !== null && this.#options.isMirror) {
       await this.#confirmAbsence(path);
       this.#enter(path, null, present);
     }
+  }
+
+  /** Writing protected data begins by erasing the old data, so the new data must fit. */
+  #checkSize(path: string, { data }: Znode): void {
+    const { requestBytesMax = REQUEST_BYTES_DEFAULT } = this.#options;
+    const at = this.#at(path);
+    const bytes = SET_DATA_OVERHEAD_BYTES + Buffer.byteLength(at) + (data?.length ?? 0);
+    if (bytes <= requestBytesMax) return;
+    const reason = `the request has ${bytes} bytes, and jute.maxbuffer allows ${requestBytesMax}`;
+    const remedy = 'If the servers allow more, set -Djute.maxbuffer in CLIENT_JVMFLAGS';
+    throw new Error(`Cannot write "${at}": ${reason}. ${remedy}`);
   }
 
   /** A move may have overtaken this copy. Then the target has the only copy of the znode. */

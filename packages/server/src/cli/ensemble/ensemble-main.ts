@@ -21,6 +21,7 @@ export interface EnsembleOptions {
   readonly basePort: string;
   readonly data: string;
   readonly servers: string;
+  readonly console: boolean;
 }
 
 const EXIT_FAILED = 1;
@@ -29,7 +30,7 @@ const EXIT_INVALID = 2;
 export async function runEnsemble(options: EnsembleOptions): Promise<void> {
   const basePort = numberOf('--base-port', options.basePort, BASE_PORT_MAX);
   const serverCount = numberOf('--servers', options.servers, SERVER_COUNT_MAX);
-  const plan = makePlan(options.data, basePort, serverCount);
+  const plan = makePlan(options.data, basePort, serverCount, options.console);
   const taken = await findTakenPort(plan);
   if (taken !== null) fail(taken, EXIT_FAILED);
   inData(plan, () => makeDirectory(plan.dataDirectory));

@@ -8,8 +8,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import fs from 'node:fs';
 import { orElse } from '../../config/attempt.ts';
 import { askWord, parseSrvr } from '../../remote/four-letter-word.ts';
+import { LocalConsole } from './local-console.ts';
 import { HOST, type Plan, type PlannedServer } from './plan.ts';
-import { changes, hints, isServing, type ServerState, screen } from './view.ts';
+import { changes, consoleHint, hints, isServing, type ServerState, screen } from './view.ts';
 
 const LOOK_MS = 1000;
 /** Poll faster until all servers are serving, because the user is waiting. */
@@ -24,6 +25,7 @@ export class LocalEnsemble {
   readonly #plan: Plan;
   readonly #screen: Screen;
   readonly #servers: readonly ChildServer[];
+  readonly #console = new LocalConsole();
   readonly #startedMs = Date.now();
   readonly #events: string[] = [];
   #states: readonly ServerState[] = [];
@@ -60,6 +62,7 @@ export class LocalEnsemble {
   /** Stops all servers, gracefully at first unless `isHard` is set. */
   async stop(isHard: boolean): Promise<void> {
     this.#isStopping = true;
+    this.#console.stop();
     if (this.#timer !== null) clearTimeout(this.#timer);
     const gone = this.#servers.map((server) => server.stop(isHard ? 'SIGKILL' : 'SIGTERM'));
     const harder = setTimeout(() => {
@@ -90,10 +93,18 @@ export class LocalEnsemble {
 
   #onReady(): void {
     this.#wasReady = true;
+    void this.#startConsole();
     const seconds = ((Date.now() - this.#startedMs) / 1000).toFixed(1);
     this.#say(`all servers serve, ${seconds} s after the start`);
     if (this.#screen.isTTY) return;
     this.#screen.write(`${hints(this.#plan, this.#states).join('\n')}\n`);
+  }
+
+  async #startConsole(): Promise<void> {
+    await this.#console.start(this.#plan, (event) => this.#say(event));
+    const { address } = this.#console;
+    if (this.#screen.isTTY) this.#draw();
+    else if (address !== null) this.#screen.write(`${consoleHint(address)}\n`);
   }
 
   #say(event: string): void {
@@ -106,15 +117,20 @@ export class LocalEnsemble {
   #draw(): void {
     // Longer lines would wrap and spoil the drawing in place.
     const width = this.#screen.columns - 1;
-    const text = screen(this.#plan, this.#states, this.#events)
+    const text = screen(this.#plan, this.#states, this.#events, this.#console.address)
       .split('\n')
-      .map((line) => line.slice(0, width))
+      // An address is of no use unless it is whole.
+      .flatMap((line) => (line.includes('?token=') ? pieces(line, width) : line.slice(0, width)))
       .join('\n');
     if (text === this.#drawn) return;
     const back = this.#drawn === '' ? '' : `\u001b[${this.#drawn.split('\n').length}A\r\u001b[J`;
     this.#drawn = text;
     this.#screen.write(`${back}${text}\n`);
   }
+}
+
+function pieces(line: string, width: number): string[] {
+  return line.match(new RegExp(`.{1,${Math.max(1, width)}}`, 'g')) ?? [];
 }
 
 async function stateOf(server: ChildServer): Promise<ServerState> {

@@ -2,8 +2,8 @@
  * Plans a local ensemble: assigns ports, a zoo.cfg and directories to each server.
  *
  * With base port b, server n uses b+n-1 (clients), b+100+n-1 (quorum), b+200+n-1 (election) and
- * b+1000+n-1 (health). All ports listen only on the loopback address, because there is no
- * authentication.
+ * b+1000+n-1 (health). The console uses b+1100. All ports listen only on the loopback address,
+ * because there is no authentication.
  */
 
 import fs from 'node:fs';
@@ -20,18 +20,30 @@ export const BASE_PORT_MAX = 64_000;
 const QUORUM_OFFSET = 100;
 const ELECTION_OFFSET = 200;
 const HEALTH_OFFSET = 1000;
+const CONSOLE_OFFSET = 1100;
 
 export type PlannedServer = ReturnType<typeof planServer>;
 
 export interface Plan {
   readonly dataDirectory: string;
   readonly servers: readonly PlannedServer[];
+  /** Null if no console is started. */
+  readonly consolePort: number | null;
 }
 
-export function makePlan(dataDirectory: string, basePort: number, serverCount: number): Plan {
+export function makePlan(
+  dataDirectory: string,
+  basePort: number,
+  serverCount: number,
+  hasConsole = false,
+): Plan {
   const data = path.resolve(dataDirectory);
   const servers = Array.from({ length: serverCount }, (_, n) => planServer(data, basePort, n));
-  return { dataDirectory: data, servers };
+  return {
+    dataDirectory: data,
+    servers,
+    consolePort: hasConsole ? basePort + CONSOLE_OFFSET : null,
+  };
 }
 
 function planServer(data: string, basePort: number, index: number) {

@@ -26,6 +26,7 @@ export function screen(
   plan: Plan,
   states: readonly ServerState[],
   events: readonly string[],
+  consoleAddress: string | null = null,
 ): string {
   const rows = [['server', 'clients at', 'role', 'zxid', 'clients', 'process']];
   for (const { sid, clientPort, role, zxid, clientCount, pid } of states) {
@@ -43,10 +44,15 @@ export function screen(
     '',
     ...table,
     '',
+    ...(consoleAddress === null ? [] : [`  ${consoleHint(consoleAddress)}`]),
     ...hints(plan, states).map((line) => `  ${line}`),
     ...(recent.length > 0 ? ['', ...recent] : []),
     '',
   ].join('\n');
+}
+
+export function consoleHint(address: string): string {
+  return `web console:      ${address}`;
 }
 
 /** Suggests commands to try next. */

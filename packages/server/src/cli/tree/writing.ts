@@ -9,6 +9,7 @@ import { buffer } from 'node:stream/consumers';
 import type { ZooKeeperClient } from '@zabra/client';
 import { CREATOR_ALL_ACL, ensurePath, isZooKeeperError, OPEN_ACL_UNSAFE } from '@zabra/client';
 import { counted } from '../../host/amount-text.ts';
+import { clientLimits } from '../../remote/client-configuration.ts';
 import { type Progress } from '../terminal/progress.ts';
 import {
   MOVING_NAME,
@@ -157,6 +158,7 @@ export async function copyOnce(
     isHalfMoveAccepted: flags.isHalfMoveAccepted === true,
     confirm: async (znodes) => (from.live === null ? undefined : await confirm(from.live, znodes)),
     counterLimit: counters ? (flags.counterLimit ?? COUNTER_LIMIT_DEFAULT) : null,
+    requestBytesMax: clientLimits('', process.env).requestBytesMax,
     progress,
   });
   const copied = await copying.run().finally(() => writer.settle());

@@ -134,6 +134,7 @@ export class ServerContext {
   }
 
   log(level: LogLevel, source: string, message: string): void {
+    this.stats.events.onLog(level, source, message, this.clock.wallMs);
     this.ready.log(level, this.#thread, source, truncated(message, MESSAGE_LENGTH_MAX));
   }
 

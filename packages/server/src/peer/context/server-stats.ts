@@ -8,6 +8,7 @@ import { EventType, OpCode } from '@zabra/protocol';
 import type { OpRequest } from '../../ops/request.ts';
 import { Activity, type ActivitySource } from './activity.ts';
 import { NamespaceBytes } from './namespace-bytes.ts';
+import { NotableEvents } from './notable-events.ts';
 import { OperationCounts } from './operation-counts.ts';
 import { Summary } from './summary.ts';
 
@@ -64,6 +65,7 @@ export class ServerStats {
   readonly proposalBytes = new Summary();
   readonly operations = new OperationCounts();
   readonly activity = new Activity();
+  readonly events = new NotableEvents();
   ttlNodesCreatedCount = 0;
   readonly readBytes: NamespaceBytes;
   readonly writtenBytes: NamespaceBytes;

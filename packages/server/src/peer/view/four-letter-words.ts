@@ -75,6 +75,7 @@ const ALWAYS: Readonly<Record<string, Word>> = {
   ruok: () => 'imok',
   isro: (view) => (view.isReadOnly ? 'ro' : view.serving ? 'rw' : 'null'),
   envi,
+  evnt: ({ stats }) => stats.events.text(),
   gtmk: ({ traceMask }) => int64Decimal(traceMask.hi, traceMask.lo),
   stmk,
 };

@@ -1,0 +1,74 @@
+/** `zabra console`: serves the web console for an ensemble until it is interrupted. */
+
+import process from 'node:process';
+import type { Command } from 'commander';
+import { startConsole } from '../../console/console-server.ts';
+import { ADMIN_PORT_DEFAULT } from '../status/status-main.ts';
+import { newCommand, withExamples } from '../terminal/examples.ts';
+import { EXIT_FAILED, EXIT_INVALID, endWith, exitAfterUsage, say } from '../terminal/exit.ts';
+import { repeated, withSession } from '../terminal/session-options.ts';
+import { addressText, type ConsoleFlags, consoleOptions } from './console-options.ts';
+
+export function consoleCommand(): Command {
+  const program = newCommand(
+    'zabra console',
+    'Serve a web console with the members, znodes, clients and history of an ensemble',
+  )
+    .exitOverride(exitAfterUsage)
+    .argument('[servers]', 'One or more members, as host:port,host:port', '127.0.0.1:2181')
+    .option('--allow-edits', 'Let visitors change the znodes that their ACLs allow')
+    .option(
+      '--history <location>',
+      'Scheduled backup, data directory or zoo.cfg to read changes from',
+    )
+    .addOption(
+      repeated('--audit-log <location>', 'Audit log, or a directory of them; may be repeated'),
+    )
+    .addOption(
+      repeated(
+        '--admin <scheme:id>',
+        'Show session IDs to this user: sasl:USER or digest:USER:HASH; may be repeated',
+      ),
+    )
+    .option(
+      '--listen <host:port>',
+      'Address to listen on; port 0 is any free port',
+      '127.0.0.1:2180',
+    )
+    .option('--url <url>', 'Address that visitors open, if it is not a loopback address')
+    .option('--tls-cert <file>', 'Serve HTTPS with this PEM certificate chain')
+    .option('--tls-key <file>', 'PEM private key of --tls-cert')
+    .option('--behind-proxy', 'Allow plain HTTP on any address, for a proxy that provides TLS')
+    .option('--token-file <file>', 'Read the access token from a file (default: a random token)')
+    .option(
+      '--admin-port <port>',
+      'AdminServer port, used if mntr is not enabled',
+      ADMIN_PORT_DEFAULT,
+    )
+    .action((servers: string, flags: ConsoleFlags) =>
+      endWith(EXIT_INVALID, () => run(servers, flags)),
+    );
+  return withExamples(
+    withSession(program),
+    ['zabra console zk1:2181', 'zabra console --allow-edits --history /backups/zk zk1:2181'],
+    'The console uses --auth only to find the members. Visitors sign in with their own logins.',
+  );
+}
+
+async function run(servers: string, flags: ConsoleFlags): Promise<void> {
+  const options = consoleOptions(servers, flags);
+  const running = await startConsole(options).catch((error: NodeJS.ErrnoException) => {
+    if (error.syscall !== 'listen' && error.syscall !== 'getaddrinfo') throw error;
+    process.exitCode = EXIT_FAILED;
+    const reason = error.code === 'EADDRINUSE' ? 'another program uses it' : error.message;
+    throw new Error(`Cannot listen on ${flags.listen}: ${reason}. Choose another with --listen`);
+  });
+  const address = addressText(options, running.port);
+  const mode = options.allowsEdits ? 'edits allowed' : 'read-only';
+  // A token from a file outlives this process, so it stays out of logs.
+  const query = flags.tokenFile === undefined ? `?token=${options.token}` : '';
+  say(`Console for ${options.servers} (${mode}): ${address}${query}`);
+  const stop = (): void => void running.close().finally(() => process.exit(0));
+  // `zabra ensemble` starts the console with an IPC channel, which closes if the parent dies.
+  for (const event of ['SIGINT', 'SIGTERM', 'disconnect'] as const) process.once(event, stop);
+}

@@ -1,0 +1,55 @@
+/** Runs `zabra console` beside a local ensemble, which keeps running if the console fails. */
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import process from 'node:process';
+import { EXECUTABLE } from '../../host/executable.ts';
+import { tryListen } from '../../host/port-trial.ts';
+import { connectString, HOST, type Plan } from './plan.ts';
+
+export class LocalConsole {
+  /** Null unless the console is running. */
+  address: string | null = null;
+  #child: ChildProcess | null = null;
+  #isStopping = false;
+
+  /** Resolves when the console is running or has failed. Call this once the servers have data. */
+  async start(plan: Plan, say: (event: string) => void): Promise<void> {
+    const { consolePort, servers } = plan;
+    if (consolePort === null) return;
+    const isFree = (await tryListen(HOST, consolePort)) === null;
+    if (this.#isStopping) return;
+    if (!isFree) say(`port ${consolePort} is taken, so the console uses another`);
+    const args = [
+      `--listen=${HOST}:${isFree ? consolePort : 0}`,
+      `--history=${servers[0]?.configFile}`,
+      '--allow-edits',
+      connectString(plan),
+    ];
+    const child = spawn(process.execPath, [EXECUTABLE, 'console', ...args], {
+      detached: true,
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+      // The local servers use neither TLS nor SASL.
+      env: { ...process.env, CLIENT_JVMFLAGS: '', JVMFLAGS: '' },
+    });
+    this.#child = child;
+    let complaint = '';
+    child.stderr?.on('data', (text) => (complaint = String(text).trim()));
+    await new Promise<void>((resolve) => {
+      child.stdout?.once('data', (text) => {
+        this.address = /http:\S+/.exec(String(text))?.[0] ?? null;
+        resolve();
+      });
+      child.on('error', ({ message }) => (complaint = message));
+      child.on('close', (code, signal) => {
+        this.address = null;
+        if (!this.#isStopping) say(`the console exited: ${complaint || (signal ?? code)}`);
+        resolve();
+      });
+    });
+  }
+
+  stop(): void {
+    this.#isStopping = true;
+    this.#child?.kill('SIGKILL');
+  }
+}

@@ -1,0 +1,120 @@
+/**
+ * Access: a visitor's view of the live tree during one request. The servers check each operation
+ * against the visitor's session, but that session also has the console's address and certificate.
+ * This class therefore checks each ACL again, without those two identities (ADR 41).
+ */
+
+import { createHmac, randomBytes } from 'node:crypto';
+import { type Acl, type AclResult, Perms, type Stat, type ZooKeeperClient } from '@zabra/client';
+import { IpProvider } from '../../ops/ip-provider.ts';
+import { hasCode } from '../../subtree/failure.ts';
+import { forbidden, Refusal } from '../api/refusal.ts';
+import type { SessionName } from '../api/shapes.ts';
+import { type Grants, isGranted } from './grants.ts';
+
+export type Lookup = AclResult | 'missing' | 'forbidden';
+
+export interface Standing {
+  readonly grants: Grants;
+  /** The visitor may see session IDs. */
+  readonly isAdmin: boolean;
+  /** The name of a digest login, or null. */
+  readonly digestUser: string | null;
+  /** What the server knows about the session. */
+  readonly identities: readonly { readonly authScheme: string; readonly user: string }[];
+}
+
+const READ_ATTEMPTS = 5;
+const ALIAS_KEY = randomBytes(32);
+const ALIAS_LENGTH = 10;
+const IP = new IpProvider();
+/** Only a visitor's login can add an identity of these schemes. */
+const LOGIN_SCHEMES: readonly string[] = ['world', 'digest', 'sasl'];
+
+/** A name for a session from which its ID cannot be computed. `id` is hexadecimal, with `0x`. */
+export function aliasOf(id: string): string {
+  return createHmac('sha256', ALIAS_KEY).update(id).digest('hex').slice(0, ALIAS_LENGTH);
+}
+
+export function hexOf(value: bigint): string {
+  return `0x${BigInt.asUintN(64, value).toString(16)}`;
+}
+
+export class Access {
+  readonly client: ZooKeeperClient;
+  readonly grants: Grants;
+  readonly #standing: Standing;
+
+  constructor(client: ZooKeeperClient, standing: Standing) {
+    this.client = client;
+    this.grants = standing.grants;
+    this.#standing = standing;
+  }
+
+  get isAdmin(): boolean {
+    return this.#standing.isAdmin;
+  }
+
+  sessionName(id: string): SessionName {
+    return { alias: aliasOf(id), id: this.isAdmin ? id : null };
+  }
+
+  /**
+   * Decides on an ACL that the server has returned to this session. The server may have hidden the
+   * password hashes. Its own check then stands, unless it could have admitted the console.
+   */
+  permits(acl: readonly Acl[], wanted: number): boolean {
+    if (isGranted(this.grants, acl, wanted)) return true;
+    const { digestUser } = this.#standing;
+    const entries = acl.filter(({ perms }) => (perms & wanted) !== 0);
+    return (
+      digestUser !== null &&
+      entries.some(({ scheme, id }) => scheme === 'digest' && id === `${digestUser}:x`) &&
+      // A hidden hash shows that READ, and not ADMIN, let the session see the ACL.
+      acl.every(({ scheme, id }) => scheme !== 'digest' || id?.endsWith(':x') === true) &&
+      !entries.some((entry) => this.#mayAdmitConsole(entry))
+    );
+  }
+
+  /** Returns the ACL and the Stat if the visitor has one of the permissions in `wanted`. */
+  async look(path: string, wanted: number = Perms.READ): Promise<Lookup> {
+    try {
+      const found = await this.client.getACL(path);
+      return this.permits(found.acl, wanted) ? found : 'forbidden';
+    } catch (error) {
+      if (hasCode(error, 'NONODE')) return 'missing';
+      if (hasCode(error, 'NOAUTH')) return 'forbidden';
+      throw error;
+    }
+  }
+
+  /** Like `look`, but throws a refusal that names the action. */
+  async require(path: string, wanted: number = Perms.READ, action = 'read'): Promise<AclResult> {
+    const found = await this.look(path, wanted);
+    if (found === 'forbidden') throw forbidden(action, path);
+    if (found !== 'missing') return found;
+    throw new Refusal('missing', `Cannot ${action} "${path}": it does not exist`);
+  }
+
+  /** Runs a read, and confirms that it saw the ACL that was checked. */
+  async read<Result extends { readonly stat: Stat }>(
+    path: string,
+    read: (stat: Stat) => Promise<Result>,
+  ): Promise<Result & AclResult> {
+    for (let attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
+      const { acl, stat } = await this.require(path);
+      const result = await read(stat);
+      const isSame = result.stat.czxid === stat.czxid && result.stat.aversion === stat.aversion;
+      if (isSame) return { ...result, acl };
+    }
+    throw new Refusal('conflict', `Cannot read "${path}": it keeps being replaced. Try again`);
+  }
+
+  #mayAdmitConsole({ scheme, id }: Acl): boolean {
+    if (LOGIN_SCHEMES.includes(scheme)) return false;
+    const own = this.#standing.identities.filter(({ authScheme }) => authScheme === scheme);
+    if (scheme !== 'ip') return own.length > 0 || scheme !== 'x509';
+    // An address that cannot be parsed, such as one with a zone, counts as a match.
+    return own.some(({ user }) => !IP.isValid(user) || IP.matches(user, id ?? ''));
+  }
+}

@@ -1,0 +1,47 @@
+/**
+ * Evaluates an ACL against the identities that a visitor has proved. Entries of the schemes `ip`
+ * and `x509` never match, because the servers see only the console's address and certificate
+ * (ADR 41).
+ */
+
+import { createHash } from 'node:crypto';
+import { type Acl, Perms } from '@zabra/client';
+import { aclWord } from '../../subtree/acl-text.ts';
+
+export interface Grants {
+  readonly isSuper: boolean;
+  /** As `scheme:id`. */
+  readonly ids: readonly string[];
+}
+
+/** The servers do not say which of these they use for digests. */
+const ALGORITHMS = ['sha1', 'sha256', 'sha384', 'sha512', 'sha3-256', 'sha3-384', 'sha3-512'];
+
+export function digestIds(user: string, password: string): string[] {
+  return ALGORITHMS.map((algorithm) => {
+    return `digest:${user}:${createHash(algorithm).update(`${user}:${password}`).digest('base64')}`;
+  });
+}
+
+export function isGranted({ isSuper, ids }: Grants, acl: readonly Acl[], wanted: number): boolean {
+  return (
+    isSuper ||
+    acl.some(({ scheme, id, perms }) => {
+      const name = `${scheme}:${id}`;
+      return (perms & wanted) !== 0 && (name === 'world:anyone' || ids.includes(name));
+    })
+  );
+}
+
+/** Like the servers, hides password hashes from a visitor who may not change the ACL. */
+export function visibleAcl(grants: Grants, acl: readonly Acl[]): readonly Acl[] {
+  if (isGranted(grants, acl, Perms.ADMIN)) return acl;
+  return acl.map((entry) => {
+    if (entry.scheme !== 'digest') return entry;
+    return { ...entry, id: `${entry.id?.split(':', 1)[0]}:x` };
+  });
+}
+
+export function aclWords(grants: Grants, acl: readonly Acl[]): string[] {
+  return visibleAcl(grants, acl).map(aclWord);
+}

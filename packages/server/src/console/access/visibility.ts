@@ -1,0 +1,65 @@
+/**
+ * Decides which paths from outside the tree, such as those in a four-letter word or in the history,
+ * a visitor may see. A path reveals the names in it, so each of its znodes must be readable.
+ */
+
+import { validatePath } from '@zabra/protocol';
+import { lineageOf } from '../api/paths.ts';
+import { type Access, hexOf, type Lookup } from './access.ts';
+
+export class Visibility {
+  readonly #access: Access;
+  readonly #lookups = new Map<string, Promise<Lookup>>();
+
+  constructor(access: Access) {
+    this.#access = access;
+  }
+
+  /**
+   * For a path that a server printed. A missing parent hides it, because its ACL is unknown. So do
+   * escapes and truncation, after which the text no longer identifies the znode.
+   */
+  async showsReported(path: string): Promise<boolean> {
+    if (validatePath(path) !== null || /\\|\.\.\.\[truncated\]/.test(path)) return false;
+    for (const at of [...lineageOf(path, '/')].reverse()) {
+      const found = await this.#look(at);
+      if (found === 'forbidden' || (found === 'missing' && at !== path)) return false;
+    }
+    return true;
+  }
+
+  /**
+   * For a path below one that the visitor named, whose ACLs in the history were already checked.
+   * `czxids` has the znodes that exist at the end of the history. If one of them has been deleted
+   * since, its last ACL is unknown.
+   */
+  async showsHistoric(
+    path: string,
+    root: string,
+    czxids: ReadonlyMap<string, string>,
+  ): Promise<boolean> {
+    if (this.#access.grants.isSuper) return true;
+    for (const at of lineageOf(path, root)) {
+      const found = await this.#look(at);
+      if (found === 'forbidden') return false;
+      const czxid = found === 'missing' ? null : hexOf(found.stat.czxid);
+      if (czxids.has(at) && czxids.get(at) !== czxid) return false;
+    }
+    return true;
+  }
+
+  #look(path: string): Promise<Lookup> {
+    const lookup = this.#lookups.get(path) ?? this.#access.look(path);
+    this.#lookups.set(path, lookup);
+    return lookup;
+  }
+}
+
+/** `Array.filter` with an asynchronous test. */
+export async function filtered<Item>(
+  items: readonly Item[],
+  isKept: (item: Item) => Promise<boolean>,
+): Promise<Item[]> {
+  const kept = await Promise.all(items.map(isKept));
+  return items.filter((_, index) => kept[index]);
+}

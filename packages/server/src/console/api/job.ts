@@ -1,0 +1,35 @@
+/** Reports the progress of one request to the page, and cancels the work if the page goes away. */
+
+import { counted } from '../../host/amount-text.ts';
+import type { WorkProgress } from '../../subtree/work-progress.ts';
+
+const REPORT_MS = 500;
+
+export class Job implements WorkProgress {
+  readonly signal: AbortSignal;
+  readonly #report: (text: string) => void;
+  #dueMs = performance.now() + REPORT_MS;
+  #count = 0;
+
+  constructor(signal: AbortSignal, report: (text: string) => void) {
+    this.signal = signal;
+    this.#report = report;
+  }
+
+  onZnode(): void {
+    this.#count++;
+    this.onWork(() => `Processed ${counted(this.#count, 'znode')}`);
+  }
+
+  onWork(text: () => string): void {
+    this.signal.throwIfAborted();
+    if (performance.now() < this.#dueMs) return;
+    this.#dueMs = performance.now() + REPORT_MS;
+    this.#report(text());
+  }
+
+  /** For writes, which a closed tab or a proxy's timeout must not leave half done. */
+  uninterruptible(): Job {
+    return new Job(new AbortController().signal, this.#report);
+  }
+}

@@ -1,0 +1,19 @@
+/** Computes relations between znode paths for the console's server and its page. */
+
+export function parentOf(path: string): string {
+  return path.slice(0, path.lastIndexOf('/')) || '/';
+}
+
+export function childOf(parent: string, name: string): string {
+  return `${parent === '/' ? '' : parent}/${name}`;
+}
+
+export function isWithin(path: string, root: string): boolean {
+  return root === '/' || path === root || path.startsWith(`${root}/`);
+}
+
+/** The path and its ancestors, up to and including `root`. */
+export function* lineageOf(path: string, root: string): Generator<string, void, void> {
+  for (let at = path; at !== root && at !== '/'; at = parentOf(at)) yield at;
+  yield root;
+}

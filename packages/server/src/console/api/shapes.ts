@@ -1,0 +1,287 @@
+/**
+ * The requests and replies between the console's page and its server. They are internal, and may
+ * change in any release. All 64-bit numbers are text, because a JSON number would round them.
+ */
+
+export type Compression = 'none' | 'gzip' | 'zlib';
+
+/** A znode's data in the form in which it is edited. Binary data is hexadecimal. */
+export interface Draft {
+  readonly form: 'null' | 'text' | 'json' | 'binary';
+  readonly text: string;
+  readonly compression: Compression;
+  /** The stored text ends its lines with CR LF. `text` has only LF. */
+  readonly isCrlf: boolean;
+}
+
+export interface Value extends Draft {
+  readonly storedBytes: number;
+  /** Why compressed data is shown as it is stored, or null. */
+  readonly refusal: string | null;
+}
+
+/** `id` is null unless the visitor is an administrator. */
+export interface SessionName {
+  readonly alias: string;
+  readonly id: string | null;
+}
+
+export interface ZnodeStat {
+  readonly czxid: string;
+  readonly mzxid: string;
+  readonly pzxid: string;
+  readonly ctimeMs: number;
+  readonly mtimeMs: number;
+  readonly version: number;
+  readonly aversion: number;
+  readonly dataBytes: number;
+  readonly childCount: number;
+  readonly owner: SessionName | null;
+}
+
+export interface ZnodeHead {
+  readonly stat: ZnodeStat;
+  /** Entries as `scheme:id:cdrwa`. */
+  readonly acl: readonly string[];
+  readonly may: Readonly<Record<'write' | 'create' | 'admin', boolean>>;
+}
+
+export interface ChildRow {
+  readonly name: string;
+  /** Null if the visitor may not read the child. */
+  readonly stat: ZnodeStat | null;
+}
+
+export interface ChildPage {
+  readonly rows: readonly ChildRow[];
+  /** The number of children that match the filter. */
+  readonly count: number;
+  readonly offset: number;
+  readonly pageSize: number;
+  /** The list has changed, and is too long to be read again yet. */
+  readonly isStale: boolean;
+  readonly isLock: boolean;
+}
+
+export interface SearchResult {
+  readonly hits: readonly { readonly path: string; readonly excerpt: string | null }[];
+  readonly searchedCount: number;
+  readonly forbiddenCount: number;
+  /** Why the result may be incomplete, other than permissions. */
+  readonly notes: readonly string[];
+}
+
+export interface DeletionPlan {
+  readonly count: number;
+  readonly ephemeralCount: number;
+  readonly examples: readonly string[];
+  /** Identifies the counted znodes. */
+  readonly fingerprint: string;
+}
+
+export interface CopyResult {
+  readonly createdCount: number;
+  readonly changedCount: number;
+  readonly sameCount: number;
+  /** The first changes of a dry run. */
+  readonly examples: readonly string[];
+}
+
+export interface MemberRow {
+  readonly address: string;
+  readonly sid: number | null;
+  readonly version: string | null;
+  readonly role: string | null;
+  readonly reason: string;
+  readonly zxid: string;
+  readonly lag: string;
+  readonly clientCount: number | null;
+  readonly znodeCount: number | null;
+  readonly watchCount: number | null;
+  readonly dataBytes: number | null;
+  readonly memoryRatio: number | null;
+  readonly diskHeadroomBytes: number | null;
+}
+
+/** Null stands for a value that no member reported. */
+export interface Sample {
+  readonly timeMs: number;
+  readonly requests: number | null;
+  readonly writes: number | null;
+  readonly clients: number | null;
+  readonly znodes: number | null;
+}
+
+export interface TimelineEvent {
+  readonly timeMs: number;
+  readonly member: string;
+  readonly level: 'info' | 'warn' | 'error';
+  readonly text: string;
+  /** The member recorded it. Otherwise the console noticed it between two polls. */
+  readonly isReported: boolean;
+}
+
+export interface EnsembleState {
+  readonly members: readonly MemberRow[];
+  readonly faults: readonly string[];
+  readonly warnings: readonly string[];
+  readonly notes: readonly string[];
+  readonly samples: readonly Sample[];
+  /** Newest first. */
+  readonly timeline: readonly TimelineEvent[];
+}
+
+export interface Connection {
+  readonly session: SessionName;
+  /** Null while the session is not connected, or if `cons` is not enabled. */
+  readonly address: string | null;
+  readonly member: string | null;
+}
+
+export interface SessionRow extends Connection {
+  readonly sinceMs: number | null;
+  readonly timeoutMs: number | null;
+  readonly requestCount: number | null;
+  readonly ephemeralCount: number | null;
+}
+
+export interface PathList {
+  readonly paths: readonly string[];
+  /** Includes those that are not listed. */
+  readonly count: number;
+  readonly note: string | null;
+}
+
+export interface Contender {
+  readonly name: string;
+  readonly isHolder: boolean;
+  readonly isShared: boolean;
+  /** Null if the visitor may not read its znode. */
+  readonly details: (Connection & { readonly sinceMs: number; readonly label: string }) | null;
+}
+
+export interface Lock {
+  readonly path: string;
+  readonly count: number;
+  /** The first ones, in order. */
+  readonly contenders: readonly Contender[];
+}
+
+export interface BusyRow {
+  readonly operation: string;
+  /** Null if it is hidden or unknown. */
+  readonly path: string | null;
+  readonly requests: number;
+  readonly bytes: number;
+}
+
+export interface Activity {
+  readonly clients: readonly (BusyRow & {
+    readonly address: string;
+    readonly user: string | null;
+  })[];
+  readonly paths: readonly BusyRow[];
+  readonly notes: readonly string[];
+}
+
+export interface HistoricZnode {
+  /** Null if it is too large for a list of changes. */
+  readonly value: Value | null;
+  readonly acl: readonly string[];
+}
+
+export interface HistoryRow {
+  /** The position of this change in the history. */
+  readonly cursor: string;
+  readonly zxid: string;
+  readonly timeMs: number;
+  readonly path: string;
+  readonly kind: 'created' | 'changed' | 'acl' | 'deleted';
+  readonly session: SessionName;
+  /** From the audit log. */
+  readonly user: string | null;
+  readonly before: HistoricZnode | null;
+  readonly after: HistoricZnode | null;
+  readonly isEphemeral: boolean;
+  /** For a deletion, the number of znodes below it that the same session had just deleted. */
+  readonly belowCount: number;
+}
+
+export interface HistoryPage {
+  /** Newest first. */
+  readonly rows: readonly HistoryRow[];
+  /** The cursor of the next page, or null. */
+  readonly older: string | null;
+  readonly notes: readonly string[];
+}
+
+export interface ConsoleInfo {
+  readonly servers: string;
+  readonly version: string;
+  readonly allowsEdits: boolean;
+  readonly hasHistory: boolean;
+  readonly user: string | null;
+}
+
+type Nothing = Record<string, never>;
+type At<More = unknown> = { readonly path: string } & More;
+/** The znode that the visitor saw. A change of any other version is refused. */
+type Seen = { readonly czxid: string; readonly version: number };
+type Copying = { readonly isDryRun: boolean };
+type Login = { readonly scheme: string; readonly user: string; readonly password: string };
+
+/** The request and the reply of each route. */
+export interface Api {
+  info: [Nothing, ConsoleInfo];
+  'sign-in': [Login, { readonly key: string }];
+  'sign-out': [Nothing, null];
+  ensemble: [Nothing, EnsembleState];
+  head: [At, ZnodeHead];
+  value: [At, ZnodeHead & { readonly value: Value }];
+  children: [At<{ readonly filter: string; readonly offset: number }>, ChildPage];
+  search: [At<{ readonly text: string; readonly inValues: boolean }>, SearchResult];
+  create: [At<Draft & { readonly acl: readonly string[] }>, null];
+  write: [At<Draft & Seen>, null];
+  'set-acl': [At<Seen & { readonly acl: readonly string[] }>, null];
+  'plan-deletion': [At, DeletionPlan];
+  delete: [At<{ readonly fingerprint: string }>, null];
+  export: [At, { readonly yaml: string }];
+  import: [At<Copying & { readonly base64: string }>, CopyResult];
+  activity: [{ readonly order: 'requests' | 'bytes' }, Activity];
+  sessions: [
+    { readonly filter: string },
+    { readonly rows: readonly SessionRow[]; readonly count: number; readonly notes: string[] },
+  ];
+  session: [{ readonly alias: string }, { readonly ephemerals: PathList; watches: PathList }];
+  locks: [Nothing, { readonly locks: readonly Lock[]; readonly notes: readonly string[] }];
+  lock: [At, Lock];
+  history: [At<{ readonly until: string; readonly isOne: boolean }>, HistoryPage];
+  /**
+   * With an empty `deleter`, restores the state before the transaction. Otherwise it undoes the
+   * recursive deletion that ended with that transaction, by one session (its alias) or by `all`.
+   */
+  restore: [
+    At<Copying & { readonly beforeZxid: string; readonly deleter: string }>,
+    CopyResult & { readonly otherCount: number; readonly mayBeIncomplete: boolean },
+  ];
+}
+
+export type RouteName = keyof Api;
+
+export type ErrorKind =
+  | 'invalid'
+  | 'token'
+  | 'signed-out'
+  | 'forbidden'
+  | 'missing'
+  | 'conflict'
+  | 'limit'
+  | 'busy'
+  | 'unavailable'
+  | 'failed';
+
+/** A reply consists of lines of JSON: any number of progress reports, then a result or an error. */
+export type ReplyLine<Result> =
+  | { readonly progress: string }
+  | { readonly result: Result }
+  | { readonly error: string; readonly kind: ErrorKind };

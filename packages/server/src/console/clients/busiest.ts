@@ -1,0 +1,38 @@
+/** Reports the busiest clients and paths as `zabra top` does, without paths that are protected. */
+
+import type { PathRow } from '../../peer/view/activity-report.ts';
+import { mergeActivity } from '../../remote/ensemble-activity.ts';
+import type { Access } from '../access/access.ts';
+import { Visibility } from '../access/visibility.ts';
+import type { Activity, BusyRow } from '../api/shapes.ts';
+import type { ClientDirectory } from './client-directory.ts';
+
+const ROWS_MAX = 6;
+
+export async function busiest(
+  access: Access,
+  directory: ClientDirectory,
+  order: 'requests' | 'bytes',
+): Promise<Activity> {
+  const activity = mergeActivity(await directory.activity.get(), order, ROWS_MAX);
+  const visibility = new Visibility(access);
+  const rowOf = async (row: PathRow): Promise<BusyRow> => {
+    const isShown = row.path !== null && (await visibility.showsReported(row.path));
+    const { operation, requests, requestBytes, replyBytes } = row;
+    return {
+      operation,
+      path: isShown ? row.path : null,
+      requests,
+      bytes: requestBytes + replyBytes,
+    };
+  };
+  const clients = activity.clients.map(async (row) => {
+    return { ...(await rowOf(row)), address: row.address, user: row.user };
+  });
+  const notes = activity.members.flatMap(({ address, reason, showsPaths }) => {
+    if (reason !== null) return `No activity from ${address}: ${reason}`;
+    return showsPaths ? [] : `No paths from ${address}: add topp to its 4lw.commands.whitelist`;
+  });
+  const rows = await Promise.all([Promise.all(clients), Promise.all(activity.paths.map(rowOf))]);
+  return { clients: rows[0], paths: rows[1], notes };
+}

@@ -1,0 +1,20 @@
+/** Shares one recent result among all visitors, so that more pages cause no more requests. */
+
+export class Cached<Value> {
+  readonly #lifetimeMs: number;
+  readonly #load: () => Promise<Value>;
+  #value: Promise<Value> | null = null;
+
+  /** The lifetime starts when a load ends. */
+  constructor(lifetimeMs: number, load: () => Promise<Value>) {
+    this.#lifetimeMs = lifetimeMs;
+    this.#load = load;
+  }
+
+  get(): Promise<Value> {
+    this.#value ??= this.#load().finally(() => {
+      setTimeout(() => (this.#value = null), this.#lifetimeMs).unref();
+    });
+    return this.#value;
+  }
+}

@@ -1,0 +1,78 @@
+/** Finds the locks and elections of an ensemble, and describes their holders and waiters. */
+
+import { type Access, hexOf } from '../access/access.ts';
+import { Visibility } from '../access/visibility.ts';
+import { childOf, parentOf } from '../api/paths.ts';
+import { refusalOf } from '../api/refusal.ts';
+import type { Api, Contender, Lock } from '../api/shapes.ts';
+import type { ChildLists } from '../znodes/child-lists.ts';
+import { isContender, type RankedContender, rankContenders } from '../znodes/contenders.ts';
+import { valueOf } from '../znodes/values.ts';
+import type { ClientDirectory } from './client-directory.ts';
+
+const LOCKS_MAX = 20;
+/** No more locks than this are checked for the visitor's permission. */
+const CANDIDATES_MAX = 200;
+const CONTENDERS_MAX = 10;
+const LABEL_BYTES_MAX = 200;
+
+export class Locks {
+  readonly #directory: ClientDirectory;
+  readonly #lists: ChildLists;
+
+  constructor(directory: ClientDirectory, lists: ChildLists) {
+    this.#directory = directory;
+    this.#lists = lists;
+  }
+
+  /** Those with the most contenders come first. */
+  async all(access: Access): Promise<Api['locks'][1]> {
+    const { items, notes } = await this.#directory.ephemerals.get();
+    const counts = new Map<string, number>();
+    for (const path of [...(items?.values() ?? [])].flat().filter(isContender)) {
+      counts.set(parentOf(path), (counts.get(parentOf(path)) ?? 0) + 1);
+    }
+    const paths = [...counts].sort(([p, a], [q, b]) => b - a || (p < q ? -1 : 1));
+    const visibility = new Visibility(access);
+    const locks: Lock[] = [];
+    for (const [index, [path]] of paths.entries()) {
+      if (locks.length === LOCKS_MAX || index === CANDIDATES_MAX) {
+        return { locks, notes: ['There are more locks. Open the znode of a lock to see it'] };
+      }
+      if (!(await visibility.showsReported(path))) continue;
+      const lock = await this.one(access, path).catch(unlessUnavailable);
+      if (lock !== null && lock.count > 0) locks.push(lock);
+    }
+    return { locks, notes };
+  }
+
+  async one(access: Access, path: string): Promise<Lock> {
+    const ranked = rankContenders((await this.#lists.list(access, path)).names);
+    const describe = async (contender: RankedContender): Promise<Contender> => {
+      const details = this.#details(access, childOf(path, contender.name));
+      return { ...contender, details: await details.catch(unlessUnavailable) };
+    };
+    const contenders = await Promise.all(ranked.slice(0, CONTENDERS_MAX).map(describe));
+    return { path, count: ranked.length, contenders };
+  }
+
+  async #details(access: Access, path: string): Promise<Contender['details']> {
+    const { data, stat } = await access.read(path, async (seen) => {
+      const isShort = seen.dataLength <= LABEL_BYTES_MAX;
+      return isShort ? await access.client.getData(path) : { data: null, stat: seen };
+    });
+    if (stat.ephemeralOwner === 0n) return null;
+    const id = hexOf(stat.ephemeralOwner);
+    const { address = null, member = null } =
+      (await this.#directory.connections.get()).items.get(id) ?? {};
+    const { form, text } = valueOf(data);
+    const label = form === 'binary' ? '' : text.slice(0, LABEL_BYTES_MAX);
+    return { session: access.sessionName(id), address, member, sinceMs: stat.ctimeMs, label };
+  }
+}
+
+/** A znode may have been deleted or protected since it was listed. */
+function unlessUnavailable(error: unknown): null {
+  if (refusalOf(error).kind === 'unavailable') throw error;
+  return null;
+}

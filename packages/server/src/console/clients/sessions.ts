@@ -1,0 +1,60 @@
+/** Lists the sessions of an ensemble, and the ephemerals and watches that a visitor may see. */
+
+import { type Access, aliasOf } from '../access/access.ts';
+import { filtered, Visibility } from '../access/visibility.ts';
+import type { Api, PathList, SessionRow } from '../api/shapes.ts';
+import type { ClientDirectory, Listing } from './client-directory.ts';
+
+const ROWS_MAX = 100;
+const PATHS_MAX = 200;
+
+/** The sessions with the most requests come first. */
+export async function listSessions(
+  access: Access,
+  directory: ClientDirectory,
+  filter: string,
+): Promise<Api['sessions'][1]> {
+  const connections = await directory.connections.get();
+  const ephemerals = await directory.ephemerals.get();
+  const rowOf = (id: string): SessionRow => {
+    const connection = connections.items.get(id);
+    return {
+      session: access.sessionName(id),
+      address: connection?.address ?? null,
+      member: connection?.member ?? null,
+      sinceMs: connection?.sinceMs ?? null,
+      timeoutMs: connection?.timeoutMs ?? null,
+      requestCount: connection?.requestCount ?? null,
+      ephemeralCount: ephemerals.items === null ? null : (ephemerals.items.get(id)?.length ?? 0),
+    };
+  };
+  const ids = new Set([...connections.items.keys(), ...(ephemerals.items?.keys() ?? [])]);
+  // The filter sees only what the visitor sees. Otherwise it could be used to guess an ID.
+  const rows = [...ids].map(rowOf).filter(({ session, address, member }) => {
+    return [session.alias, session.id, address, member].some((text) => text?.includes(filter));
+  });
+  rows.sort((a, b) => (b.requestCount ?? 0) - (a.requestCount ?? 0));
+  const notes = [...connections.notes, ...ephemerals.notes];
+  return { rows: rows.slice(0, ROWS_MAX), count: rows.length, notes };
+}
+
+export async function describeSession(
+  access: Access,
+  directory: ClientDirectory,
+  alias: string,
+): Promise<Api['session'][1]> {
+  const visibility = new Visibility(access);
+  const listOf = async ({
+    items,
+    notes,
+  }: Listing<ReadonlyMap<string, readonly string[]> | null>): Promise<PathList> => {
+    const [, all = []] = [...(items ?? [])].find(([id]) => aliasOf(id) === alias) ?? [];
+    const first = all.toSorted().slice(0, PATHS_MAX);
+    const paths = await filtered(first, (path) => visibility.showsReported(path));
+    return { paths, count: all.length, note: notes[0] ?? null };
+  };
+  return {
+    ephemerals: await listOf(await directory.ephemerals.get()),
+    watches: await listOf(await directory.watches.get()),
+  };
+}

@@ -1,0 +1,141 @@
+/**
+ * Polls the members with four-letter words, which need neither a session nor a quorum. All pages
+ * share the result, so the load on the members does not depend on the number of visitors.
+ */
+
+import type { ConnectionOptions } from 'node:tls';
+import { zxidToHex } from '@zabra/protocol';
+import { behind, evaluate } from '../../remote/ensemble-health.ts';
+import { askEvents } from '../../remote/member-events.ts';
+import { askMembers, type MemberState } from '../../remote/member-state.ts';
+import { addressOf, findMembers, type MemberPlace, placesOf } from '../../remote/members.ts';
+import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
+import type { EnsembleState, MemberRow, Sample } from '../api/shapes.ts';
+import { type Poll, sampleOf } from './charts.ts';
+import { Timeline } from './timeline.ts';
+
+const POLL_MS = 2000;
+/** Finding the members opens a session, so it is repeated rarely, and only for an open page. */
+const DISCOVERY_MS = 60_000;
+const FIRST_DISCOVERY_MS = 5000;
+const SAMPLES_MAX = 150;
+const NO_CAUSES = 'The timeline has no causes for';
+
+export class Monitor {
+  readonly tls: ConnectionOptions | null;
+  places: readonly MemberPlace[];
+  readonly #servers: string;
+  readonly #flags: SessionFlags;
+  readonly #adminPort: number;
+  readonly #timeline = new Timeline();
+  readonly #samples: Sample[] = [];
+  /** Why a member reports no events; null if it does. */
+  readonly #silence = new Map<string, string | null>();
+  readonly #first: Promise<void>;
+  #poll: Poll = { timeMs: 0, states: [] };
+  #discoveredMs = 0;
+  #isWatched = false;
+  #timer: NodeJS.Timeout | undefined;
+  #isStopped = false;
+
+  constructor(servers: string, flags: SessionFlags, adminPort: number) {
+    this.#servers = servers;
+    this.#flags = flags;
+    this.#adminPort = adminPort;
+    this.tls = wordTlsOf(flags);
+    this.places = placesOf(servers);
+    this.#first = this.#run();
+  }
+
+  /** The members' states at the last poll. */
+  async states(): Promise<readonly MemberState[]> {
+    this.#isWatched = true;
+    await this.#first;
+    return this.#poll.states;
+  }
+
+  async state(): Promise<EnsembleState> {
+    const states = await this.states();
+    const { faults, warnings, unchecked } = evaluate(states);
+    const silent = states.flatMap(({ place }) => {
+      const reason = this.#silence.get(addressOf(place)) ?? null;
+      return reason === null ? [] : `${NO_CAUSES} ${addressOf(place)}: ${reason}`;
+    });
+    return {
+      members: states.map((state) => rowOf(state, states)),
+      faults,
+      warnings,
+      notes: [...silent, ...unchecked.map((what) => `Not checked: ${what}`)],
+      samples: this.#samples,
+      timeline: this.#timeline.events,
+    };
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    clearTimeout(this.#timer);
+  }
+
+  async #run(): Promise<void> {
+    const ask = () => askMembers(this.places, this.tls, this.#adminPort);
+    let states = await ask();
+    if (states.some(({ role }) => role !== null) && (await this.#discover())) states = await ask();
+    const poll = { timeMs: Date.now(), states };
+    for (const state of states) this.#timeline.onState(state, poll.timeMs);
+    await Promise.all(states.map((state) => this.#readEvents(state)));
+    if (this.#poll.timeMs > 0) this.#samples.push(sampleOf(this.#poll, poll));
+    if (this.#samples.length > SAMPLES_MAX) this.#samples.shift();
+    this.#poll = poll;
+    if (!this.#isStopped) this.#timer = setTimeout(() => void this.#run(), POLL_MS);
+  }
+
+  /** Returns whether the list of members has changed. */
+  async #discover(): Promise<boolean> {
+    const isKnown = this.places.some(({ sid }) => sid !== null);
+    const isStandalone = this.#poll.states.some(({ role }) => role === 'standalone');
+    const pauseMs = isKnown || isStandalone ? DISCOVERY_MS : FIRST_DISCOVERY_MS;
+    const isDue = this.#isWatched && Date.now() - this.#discoveredMs > pauseMs;
+    if (this.#discoveredMs > 0 && !isDue) return false;
+    this.#discoveredMs = Date.now();
+    this.#isWatched = false;
+    const found = await findMembers(this.#servers, this.#flags).catch(() => []);
+    // A search that failed returns only the named servers, without IDs.
+    if (found.every(({ sid }) => sid === null)) return false;
+    const isNew = JSON.stringify(found) !== JSON.stringify(this.places);
+    this.places = found;
+    return isNew;
+  }
+
+  async #readEvents({ place, version }: MemberState): Promise<void> {
+    const address = addressOf(place);
+    if (version !== null && !version.includes('zabra')) {
+      this.#silence.set(address, 'they need Zabra, and this is Apache ZooKeeper');
+      return;
+    }
+    // A member without a leader has no version. Apache's would log a warning for each attempt.
+    if (version === null && typeof this.#silence.get(address) === 'string') return;
+    const events = await askEvents(place, this.tls).catch(() => null);
+    if (events === null) return;
+    this.#silence.set(address, typeof events === 'string' ? events : null);
+    if (typeof events !== 'string') this.#timeline.onReport(address, events);
+  }
+}
+
+function rowOf(state: MemberState, states: readonly MemberState[]): MemberRow {
+  const { place, version, role, reason, clientCount, watchCount, dataBytes, figures } = state;
+  return {
+    address: addressOf(place),
+    sid: place.sid,
+    version,
+    role,
+    reason,
+    zxid: role === null ? '' : `0x${zxidToHex(state.zxid)}`,
+    lag: role === null ? '' : behind(state, states),
+    clientCount,
+    watchCount,
+    dataBytes,
+    znodeCount: figures?.znodeCount ?? null,
+    memoryRatio: figures?.memoryRatio ?? null,
+    diskHeadroomBytes: figures?.diskHeadroomBytes ?? null,
+  };
+}

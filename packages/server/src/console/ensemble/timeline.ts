@@ -1,0 +1,53 @@
+/**
+ * Collects the events of an ensemble. Zabra's members report their own events with the causes. For
+ * all members, the console also records the changes of role that it sees between two polls.
+ */
+
+import { epochOf } from '@zabra/protocol';
+import type { NotableEvent } from '../../peer/context/notable-events.ts';
+import type { MemberState } from '../../remote/member-state.ts';
+import { addressOf } from '../../remote/members.ts';
+import type { TimelineEvent } from '../api/shapes.ts';
+
+const EVENTS_MAX = 500;
+
+export class Timeline {
+  #events: TimelineEvent[] = [];
+  readonly #roles = new Map<string, string>();
+  /** The events in each member's last report. */
+  readonly #known = new Map<string, ReadonlySet<string>>();
+
+  /** Newest first. */
+  get events(): readonly TimelineEvent[] {
+    return this.#events;
+  }
+
+  onState({ place, role, zxid, reason }: MemberState, timeMs: number): void {
+    const member = addressOf(place);
+    const term = role === 'leader' ? `the leader of epoch ${epochOf(zxid)}` : `a ${role}`;
+    const now = role === null ? '' : term.replace('a observer', 'an observer');
+    const before = this.#roles.get(member);
+    this.#roles.set(member, now);
+    if (before === undefined || before === now) return;
+    const was = before.startsWith('the leader') ? 'The leader stopped' : 'Stopped';
+    const text =
+      role === null ? `${was} serving: ${reason.replace(member, 'it')}` : `Serves as ${now}`;
+    const level = role === null ? 'error' : 'info';
+    this.#add([{ timeMs, member, level, text, isReported: false }]);
+  }
+
+  onReport(member: string, events: readonly NotableEvent[]): void {
+    const keyOf = ({ number, timeMs }: NotableEvent): string => `${number} ${timeMs}`;
+    const known = this.#known.get(member);
+    this.#known.set(member, new Set(events.map(keyOf)));
+    const added = events.filter((event) => known?.has(keyOf(event)) !== true);
+    this.#add(
+      added.map(({ timeMs, level, text }) => ({ timeMs, member, level, text, isReported: true })),
+    );
+  }
+
+  #add(oldestFirst: readonly TimelineEvent[]): void {
+    const all = [...oldestFirst.toReversed(), ...this.#events];
+    this.#events = all.sort((a, b) => b.timeMs - a.timeMs).slice(0, EVENTS_MAX);
+  }
+}

@@ -1,0 +1,81 @@
+/**
+ * Collects the znodes that one recursive deletion removed, each in its last state. Clients delete a
+ * subtree from its leaves up, while others may still write to it, so no single moment has all of
+ * them as they should come back.
+ */
+
+import type { TreeSource, Znode } from '../../subtree/znode.ts';
+import { lineageOf, parentOf } from '../api/paths.ts';
+import { TRANSFER_BYTES_MAX, TRANSFER_COUNT_MAX, tooLarge } from '../znodes/visitor-tree.ts';
+import { PAUSE_MS_MAX } from './deletion-counts.ts';
+
+export interface Deleted {
+  readonly znode: Znode;
+  readonly zxid: number;
+  readonly isReadable: boolean;
+}
+
+export class DeletedZnodes {
+  readonly byPath = new Map<string, Deleted>();
+  /** The deletions by other sessions that led up to the last one without a pause. */
+  otherCount = 0;
+  /** The time of the first collected deletion. */
+  firstMs = 0;
+  readonly #root: string;
+  /** The ancestors of the collected znodes. */
+  readonly #needed = new Set<string>();
+  #lastMs = -Infinity;
+  #lastOfAnyMs = -Infinity;
+  #bytes = 0;
+
+  constructor(root: string) {
+    this.#root = root;
+  }
+
+  /** `isOwn`: the session that deleted the root made this deletion, or all sessions count. */
+  onDeleted(path: string, timeMs: number, isOwn: boolean, deleted: Deleted): void {
+    if (timeMs - this.#lastOfAnyMs > PAUSE_MS_MAX) this.otherCount = 0;
+    this.#lastOfAnyMs = timeMs;
+    if (timeMs - this.#lastMs > PAUSE_MS_MAX) this.#forget();
+    if (isOwn) this.#lastMs = timeMs;
+    else if (!this.#needed.has(path)) {
+      this.otherCount++;
+      return;
+    }
+    if (this.#isTooLarge) return;
+    if (this.byPath.size === 0) this.firstMs = timeMs;
+    this.#bytes += deleted.znode.data?.length ?? 0;
+    this.byPath.set(path, deleted);
+    for (const at of lineageOf(path, this.#root)) this.#needed.add(at);
+  }
+
+  /** An earlier deletion of the root was another operation. */
+  restart(): void {
+    this.#forget();
+    this.otherCount = 0;
+  }
+
+  get #isTooLarge(): boolean {
+    return this.byPath.size > TRANSFER_COUNT_MAX || this.#bytes > TRANSFER_BYTES_MAX;
+  }
+
+  tree(): TreeSource {
+    if (this.#isTooLarge) throw tooLarge();
+    const names = new Map([...this.byPath.keys()].map((path) => [path, [] as string[]]));
+    for (const path of names.keys()) {
+      names.get(parentOf(path))?.push(path.slice(path.lastIndexOf('/') + 1));
+    }
+    const znodeAt = (path: string): Znode | null => {
+      const znode = this.byPath.get(path)?.znode;
+      return znode === undefined ? null : { ...znode, children: names.get(path) ?? [] };
+    };
+    const read = (paths: readonly string[]) => Promise.resolve(paths.map(znodeAt));
+    return { hasSystemZnode: false, read, close: () => Promise.resolve() };
+  }
+
+  #forget(): void {
+    this.byPath.clear();
+    this.#needed.clear();
+    this.#bytes = 0;
+  }
+}

@@ -1,0 +1,33 @@
+/** Counts how many znodes a session deleted below a znode just before it deleted that znode. */
+
+import { lineageOf } from '../api/paths.ts';
+
+/** Deletions that are further apart than this are not part of one operation. */
+export const PAUSE_MS_MAX = 60_000;
+
+export class DeletionCounts {
+  readonly #root: string;
+  /** By `session path`, in the order of the last update. */
+  readonly #below = new Map<string, { readonly count: number; readonly lastMs: number }>();
+
+  constructor(root: string) {
+    this.#root = root;
+  }
+
+  /** Returns the number of deletions below `path`. */
+  onDeleted(path: string, session: string, timeMs: number): number {
+    const take = (at: string): number => {
+      const run = this.#below.get(`${session} ${at}`);
+      this.#below.delete(`${session} ${at}`);
+      return run !== undefined && timeMs - run.lastMs <= PAUSE_MS_MAX ? run.count : 0;
+    };
+    for (const [key, { lastMs }] of this.#below) {
+      if (timeMs - lastMs <= PAUSE_MS_MAX) break;
+      this.#below.delete(key);
+    }
+    for (const at of [...lineageOf(path, this.#root)].slice(1)) {
+      this.#below.set(`${session} ${at}`, { count: take(at) + 1, lastMs: timeMs });
+    }
+    return take(path);
+  }
+}

@@ -1,0 +1,132 @@
+/** Answers a visitor's questions about the history, with one child process at a time. */
+
+import { spawn } from 'node:child_process';
+import process from 'node:process';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { ZXID_MAX, zxidFromHex } from '@zabra/protocol';
+import type { Access } from '../access/access.ts';
+import { filtered, Visibility } from '../access/visibility.ts';
+import type { Job } from '../api/job.ts';
+import { forbidden, Refusal } from '../api/refusal.ts';
+import type { Api, HistoryPage, ReplyLine, SessionName } from '../api/shapes.ts';
+import { importSubtree } from '../znodes/transfer.ts';
+import type { Cursor } from './change-list.ts';
+import type { ChangePage, HistoryQuestion, HistorySource } from './history-process.ts';
+import type { Survivors } from './past-permissions.ts';
+import type { PastExport } from './past-subtree.ts';
+
+const PROGRAM = fileURLToPath(new URL('./history-process.js', import.meta.url));
+const ANSWER_MS_MAX = 10 * 60_000;
+const CHECKS_AT_ONCE = 100;
+const SESSIONS_MAX = 10_000;
+const OUTDATED =
+  'Some znodes were protected or deleted after the end of the history. Only a super user can see ' +
+  'them before the history has caught up';
+
+export class History {
+  readonly #source: HistorySource;
+  /** IDs by alias, in the order of their last use. */
+  readonly #sessions = new Map<string, string>();
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(source: HistorySource) {
+    this.#source = source;
+  }
+
+  /** `cursor` is the latest change to list, or empty for the end of the history. */
+  async changes(
+    access: Access,
+    root: string,
+    { cursor, isOne }: { readonly cursor: string; readonly isOne: boolean },
+    job: Job,
+  ): Promise<HistoryPage> {
+    if ((await access.look(root)) === 'forbidden') throw forbidden('read', root);
+    const until = cursor === '' ? { zxid: ZXID_MAX, index: 0 } : parseCursor(cursor);
+    const page = await this.#ask<ChangePage>({ root, grants: access.grants, until, isOne }, job);
+    // A backup may be older than the latest change of an ACL.
+    const isShown = checkerOf(access, root, page.survivors);
+    const visible = await filtered(page.rows, ({ path }) => isShown(path));
+    const rows = visible.map((row) => ({ ...row, session: this.#name(access, row.session) }));
+    const notes = [...page.notes, ...(rows.length < page.rows.length ? [OUTDATED] : [])];
+    return { rows, older: page.older, notes };
+  }
+
+  async restore(access: Access, wish: Api['restore'][0], job: Job): Promise<Api['restore'][1]> {
+    const { path, isDryRun } = wish;
+    if ((await access.look(path)) === 'forbidden') throw forbidden('read', path);
+    const beforeZxid = parseCursor(`${wish.beforeZxid}.0`).zxid;
+    const deleter = this.#deleterOf(wish.deleter);
+    const query = { root: path, grants: access.grants, beforeZxid, deleter };
+    const { yaml, survivors, ...facts } = await this.#ask<PastExport>(query, job);
+    const isShown = checkerOf(access, path, survivors);
+    for (let at = 0; at < survivors.length; at += CHECKS_AT_ONCE) {
+      const checks = survivors.slice(at, at + CHECKS_AT_ONCE).map(([one]) => isShown(one));
+      if ((await Promise.all(checks)).includes(false)) {
+        throw new Refusal('forbidden', `Cannot restore "${path}". ${OUTDATED}`);
+      }
+    }
+    const file = Buffer.from(yaml);
+    const copied = await importSubtree(access, { path, file, isDryRun, opensAcls: true }, job);
+    return { ...copied, ...facts };
+  }
+
+  /** Remembers the session behind an alias, for a later restore. */
+  #name(access: Access, id: string): SessionName {
+    const name = access.sessionName(id);
+    this.#sessions.delete(name.alias);
+    this.#sessions.set(name.alias, id);
+    const [oldest = ''] = this.#sessions.keys();
+    if (this.#sessions.size > SESSIONS_MAX) this.#sessions.delete(oldest);
+    return name;
+  }
+
+  #deleterOf(alias: string): string | null {
+    if (alias === '' || alias === 'all') return alias || null;
+    const id = this.#sessions.get(alias);
+    if (id !== undefined) return id;
+    throw new Refusal('conflict', 'Cannot restore: the list of changes is outdated. Refresh it');
+  }
+
+  #ask<Answer>(query: HistoryQuestion['query'], job: Job): Promise<Answer> {
+    const answer = this.#queue.then(() => askProcess<Answer>({ ...this.#source, query }, job));
+    this.#queue = answer.then(Boolean, Boolean);
+    return answer;
+  }
+}
+
+function checkerOf(access: Access, root: string, survivors: Survivors) {
+  const [visibility, czxids] = [new Visibility(access), new Map(survivors)];
+  return (path: string): Promise<boolean> => visibility.showsHistoric(path, root, czxids);
+}
+
+async function askProcess<Answer>(question: HistoryQuestion, job: Job): Promise<Answer> {
+  job.signal.throwIfAborted();
+  const child = spawn(process.execPath, [PROGRAM], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+    signal: job.signal,
+    timeout: ANSWER_MS_MAX,
+    killSignal: 'SIGKILL',
+  });
+  // Any failure of the process ends its output without an answer.
+  child.on('error', () => {});
+  child.stdin.on('error', () => {}).end(JSON.stringify(question));
+  try {
+    for await (const text of createInterface({ input: child.stdout })) {
+      const line = JSON.parse(text) as ReplyLine<Answer>;
+      if ('result' in line) return line.result;
+      if ('error' in line) throw new Refusal(line.kind, line.error);
+      job.onWork(() => line.progress);
+    }
+  } finally {
+    child.kill('SIGKILL');
+  }
+  const reason = 'it needs more than 10 minutes, or more memory than the console may use';
+  throw new Refusal('limit', `Cannot read the history: ${reason}`);
+}
+
+function parseCursor(text: string): Cursor {
+  const [, digits, index] = /^0x([0-9a-f]{1,13})\.(\d{1,9})$/.exec(text) ?? [];
+  if (digits !== undefined) return { zxid: zxidFromHex(digits), index: Number(index) };
+  throw new Refusal('invalid', 'Cannot read the request: expected a zxid such as 0x1f');
+}

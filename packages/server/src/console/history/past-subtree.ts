@@ -1,0 +1,167 @@
+/**
+ * Observes a replay of the history, and exports a subtree for a restore: either its state before
+ * one transaction, or the znodes that were deleted together with its root.
+ */
+
+import { hex } from '../../offline/archive/manifest.ts';
+import type { ReplayObserver } from '../../offline/backup/log-replay.ts';
+import { digestFault } from '../../offline/stored-history.ts';
+import type { ReplicatedState } from '../../ops/replicated-state.ts';
+import { StoredTree, storedZnode } from '../../subtree/stored-tree.ts';
+import type { TreeSource } from '../../subtree/znode.ts';
+import type { DataTree } from '../../tree/data-tree.ts';
+import type { Grants } from '../access/grants.ts';
+import type { Job } from '../api/job.ts';
+import { isWithin } from '../api/paths.ts';
+import { forbidden, Refusal } from '../api/refusal.ts';
+import { yamlOf } from '../znodes/transfer.ts';
+import { TRANSFER_COUNT_MAX, tooLarge } from '../znodes/visitor-tree.ts';
+import { DeletedZnodes } from './deleted-znodes.ts';
+import { PAUSE_MS_MAX } from './deletion-counts.ts';
+import { PastPermissions, type Survivors, survivorsOf } from './past-permissions.ts';
+import { factsOf, type TxnFacts } from './txn-paths.ts';
+
+export interface SubtreeQuery {
+  readonly root: string;
+  readonly grants: Grants;
+  readonly beforeZxid: number;
+  /**
+   * Null for the state before the transaction. Otherwise the transaction deleted the root, and this
+   * is the session whose deletions are undone, or `all`.
+   */
+  readonly deleter: string | null;
+}
+
+export interface PastExport {
+  readonly yaml: string;
+  readonly survivors: Survivors;
+  /** The znodes that other sessions deleted in the same period. */
+  readonly otherCount: number;
+  /** The deletion may have begun before the log does. */
+  readonly mayBeIncomplete: boolean;
+}
+
+export class PastSubtree implements ReplayObserver {
+  readonly #query: SubtreeQuery;
+  readonly #job: Job;
+  readonly #permissions: PastPermissions;
+  readonly #deleted: DeletedZnodes;
+  /** The exported paths, and the zxid from which each must have stayed readable. */
+  readonly #paths = new Map<string, number>();
+  #state: ReplicatedState | null = null;
+  #yaml: string | null = null;
+  /** The time of the first transaction since the replay began or resumed; null before it. */
+  #resumedMs: number | null = null;
+  /** The root was created before that transaction. */
+  #isRootOlder = false;
+  #mayBeIncomplete = false;
+
+  constructor(query: SubtreeQuery, job: Job) {
+    this.#query = query;
+    this.#job = job;
+    this.#permissions = new PastPermissions(query.grants, query.root);
+    this.#deleted = new DeletedZnodes(query.root);
+  }
+
+  onBase(state: ReplicatedState): void {
+    if (this.#state !== null) this.#permissions.onGap(state.database.tree, state.lastProcessedZxid);
+    this.#state = state;
+    this.#resumedMs = null;
+    this.#isRootOlder = state.database.tree.nodes.find(this.#query.root) !== 0;
+  }
+
+  /** A gap matters only if it hides a part of the operation, which `result` reports. */
+  onGap(): void {}
+
+  onTxn(txn: Buffer, zxid: number, isExact: boolean, apply: () => void): Promise<void> | null {
+    const { root, beforeZxid, deleter } = this.#query;
+    const { tree } = (this.#state as ReplicatedState).database;
+    const isWanted = zxid === beforeZxid && isExact && this.#yaml === null;
+    if (isWanted && deleter === null) {
+      return this.#export(this.#wholeState(tree)).then(
+        () => void this.onTxn(txn, zxid, isExact, apply),
+      );
+    }
+    const facts = factsOf(txn, tree);
+    this.#resumedMs ??= facts.timeMs;
+    const paths = facts.paths.filter((path) => isWithin(path, root));
+    if (deleter === null || zxid > beforeZxid) apply();
+    else this.#collect(tree, facts, zxid, apply);
+    for (const path of paths) this.#permissions.onChanged(tree, path, zxid);
+    return isWanted ? this.#export(this.#deletedZnodes()) : null;
+  }
+
+  /** Call this after the replay. */
+  result(): PastExport {
+    const { root, beforeZxid } = this.#query;
+    if (this.#yaml === null)
+      this.#refuse(`the history has no exact state before ${hex(beforeZxid)}`);
+    for (const [path, zxid] of this.#paths) {
+      if (this.#permissions.isProtectedSince(path, zxid)) throw forbidden('read a part of', root);
+    }
+    const { tree } = (this.#state as ReplicatedState).database;
+    const survivors = survivorsOf(tree, [...this.#paths.keys()], root);
+    const { otherCount } = this.#deleted;
+    return { yaml: this.#yaml, survivors, otherCount, mayBeIncomplete: this.#mayBeIncomplete };
+  }
+
+  #collect(tree: DataTree, facts: TxnFacts, zxid: number, apply: () => void): void {
+    const { root, beforeZxid, deleter } = this.#query;
+    const { nodes } = tree;
+    const doomed = facts.deleted.flatMap((path) => {
+      const ref = isWithin(path, root) ? nodes.find(path) : 0;
+      if (ref === 0) return [];
+      const isReadable = this.#permissions.isReadable(tree, path);
+      return { path, czxid: nodes.czxid(ref), znode: storedZnode(tree, ref), isReadable };
+    });
+    apply();
+    const isOwn = deleter === 'all' || deleter === facts.session;
+    for (const { path, czxid, znode, isReadable } of doomed) {
+      const ref = nodes.find(path);
+      if (znode.kind === 'ephemeral' || (ref !== 0 && nodes.czxid(ref) === czxid)) continue;
+      this.#deleted.onDeleted(path, facts.timeMs, isOwn, { znode, zxid, isReadable });
+      if (path !== root || zxid === beforeZxid) continue;
+      this.#deleted.restart();
+      this.#isRootOlder = false;
+    }
+  }
+
+  #deletedZnodes(): TreeSource {
+    const { root, beforeZxid } = this.#query;
+    const source = this.#deleted.tree();
+    if (this.#deleted.byPath.get(root)?.zxid !== beforeZxid) {
+      this.#refuse(`it is ephemeral, or ${hex(beforeZxid)} did not delete it`);
+    }
+    for (const [path, { zxid, isReadable }] of this.#deleted.byPath) {
+      if (!isReadable) throw forbidden('read a part of', root);
+      this.#paths.set(path, zxid);
+    }
+    const isNearGap = this.#deleted.firstMs - (this.#resumedMs ?? 0) <= PAUSE_MS_MAX;
+    this.#mayBeIncomplete = this.#isRootOlder && isNearGap;
+    return source;
+  }
+
+  #wholeState(tree: DataTree): TreeSource {
+    const { root, beforeZxid } = this.#query;
+    const { nodes } = tree;
+    const top = nodes.find(root);
+    if (top === 0) this.#refuse(`it did not exist before ${hex(beforeZxid)}`);
+    nodes.forEachInSubtree(top, (ref) => {
+      const path = nodes.path(ref) || '/';
+      if (root === '/' && isWithin(path, '/zookeeper')) return;
+      if (!this.#permissions.isReadable(tree, path)) throw forbidden('read a part of', root);
+      if (this.#paths.set(path, beforeZxid).size > TRANSFER_COUNT_MAX) throw tooLarge();
+    });
+    return new StoredTree(tree);
+  }
+
+  async #export(tree: TreeSource): Promise<void> {
+    const fault = digestFault(this.#state as ReplicatedState);
+    if (fault !== null) this.#refuse(fault);
+    this.#yaml = await yamlOf({ tree, root: this.#query.root }, this.#job);
+  }
+
+  #refuse(reason: string): never {
+    throw new Refusal('missing', `Cannot restore "${this.#query.root}": ${reason}`);
+  }
+}

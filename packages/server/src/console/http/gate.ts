@@ -1,0 +1,71 @@
+/**
+ * Decides whether a request may reach the console at all: its Host and Origin must be the
+ * console's own, and it must carry the token (ADR 41).
+ *
+ * Browsers send a cookie to every port of a host, so the cookie opens only the files of the page.
+ * The data routes require the token itself in a header.
+ */
+
+import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
+import type { IncomingHttpHeaders } from 'node:http';
+import { orElse } from '../../config/attempt.ts';
+
+export interface GateOptions {
+  readonly token: string;
+  readonly usesTls: boolean;
+  /** The address at which visitors open the console, if it is not a loopback address. */
+  readonly url: URL | null;
+}
+
+/** `host` is as in a URL: in lower case, and in brackets if it is an IPv6 address. */
+export function isLoopback(host: string): boolean {
+  return /^(?:localhost|\[::1\]|127(?:\.\d{1,3}){3})$/.test(host);
+}
+
+export class Gate {
+  readonly #options: GateOptions;
+  readonly #cookie: string;
+
+  constructor(options: GateOptions) {
+    this.#options = options;
+    const mac = createHmac('sha256', options.token).update('page').digest('hex');
+    // Several consoles on one host must not overwrite each other's cookies.
+    this.#cookie = `zabra-${mac.slice(0, 8)}=${mac.slice(8)}`;
+  }
+
+  /** Returns why the request is refused, or null. */
+  whyForeign({ host = '', origin }: IncomingHttpHeaders): string | null {
+    const own = this.#originOf(host);
+    if (own === null) return 'its Host header is not an address of this console. Set --url to it';
+    return origin === undefined || origin === own ? null : 'it comes from another site';
+  }
+
+  isToken(text: unknown): boolean {
+    return typeof text === 'string' && isSame(text, this.#options.token);
+  }
+
+  hasCookie({ cookie = '' }: IncomingHttpHeaders): boolean {
+    return cookie.split(';').some((one) => isSame(one.trim(), this.#cookie));
+  }
+
+  /** The value of `Set-Cookie`. */
+  cookieFor({ host = '' }: IncomingHttpHeaders): string {
+    const isSecure = this.#originOf(host)?.startsWith('https:') === true;
+    return `${this.#cookie}; HttpOnly; SameSite=Lax${isSecure ? '; Secure' : ''}`;
+  }
+
+  /** A tunnel may change the port, and no other site can have a loopback name. */
+  #originOf(host: string): string | null {
+    if (!/^[\w.:[\]-]+$/.test(host)) return null;
+    const { url, usesTls } = this.#options;
+    const parse = (protocol: string) => orElse(null, () => new URL(`${protocol}//${host}`));
+    if (url !== null && parse(url.protocol)?.origin === url.origin) return url.origin;
+    const local = parse(usesTls ? 'https:' : 'http:');
+    return local !== null && isLoopback(local.hostname) ? local.origin : null;
+  }
+}
+
+function isSame(one: string, other: string): boolean {
+  const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
+  return timingSafeEqual(digest(one), digest(other));
+}

@@ -1,0 +1,192 @@
+/** Maps each data route of the console to its implementation. */
+
+import type { Access } from './access/access.ts';
+import type { Visitors } from './access/visitors.ts';
+import type { Fields } from './api/fields.ts';
+import type { Job } from './api/job.ts';
+import { Refusal } from './api/refusal.ts';
+import type { Api, ConsoleInfo, Draft, RouteName } from './api/shapes.ts';
+import { busiest } from './clients/busiest.ts';
+import { ClientDirectory } from './clients/client-directory.ts';
+import { Locks } from './clients/locks.ts';
+import { describeSession, listSessions } from './clients/sessions.ts';
+import type { Monitor } from './ensemble/monitor.ts';
+import type { History } from './history/history.ts';
+import { ChildLists } from './znodes/child-lists.ts';
+import { deleteSubtree, planDeletion } from './znodes/deletion.ts';
+import { createZnode, type Seen, writeAcl, writeValue } from './znodes/editing.ts';
+import { headOf, readValue } from './znodes/reading.ts';
+import { search } from './znodes/search.ts';
+import { exportSubtree, importSubtree } from './znodes/transfer.ts';
+
+export interface Services {
+  readonly info: Omit<ConsoleInfo, 'user'>;
+  readonly visitors: Visitors;
+  readonly monitor: Monitor;
+  readonly history: History | null;
+}
+
+export interface Call {
+  readonly fields: Fields;
+  readonly job: Job;
+  /** Identifies the visitor; empty without a login. */
+  readonly key: string;
+}
+
+type Reply<Name extends RouteName> = Api[Name][1] extends null ? void : Api[Name][1];
+type Routes<Names extends RouteName, Argument> = {
+  readonly [Name in Names]: (call: Argument) => Promise<Reply<Name>>;
+};
+/** These work without a server. */
+type OpenName = 'info' | 'ensemble' | 'sign-in' | 'sign-out';
+type VisitorRoutes = Routes<Exclude<RouteName, OpenName>, Call & { readonly access: Access }>;
+
+const EDITS: readonly string[] = [
+  'create',
+  'write',
+  'set-acl',
+  'plan-deletion',
+  'delete',
+  'import',
+  'restore',
+] satisfies RouteName[];
+/** These read a whole subtree, or the whole history. */
+const LONG: readonly string[] = [
+  'search',
+  'plan-deletion',
+  'delete',
+  'export',
+  'import',
+  'history',
+  'restore',
+] satisfies RouteName[];
+const LONG_COUNT_MAX = 3;
+
+export class Router {
+  readonly #services: Services;
+  readonly #open: Routes<OpenName, Call>;
+  readonly #guarded: VisitorRoutes;
+  #longCount = 0;
+
+  constructor(services: Services) {
+    this.#services = services;
+    this.#open = openRoutes(services);
+    const lists = new ChildLists();
+    this.#guarded = {
+      ...treeRoutes(lists),
+      ...clientRoutes(new ClientDirectory(services.monitor), lists),
+      ...historyRoutes(services.history),
+    };
+  }
+
+  get names(): readonly string[] {
+    return Object.keys({ ...this.#open, ...this.#guarded });
+  }
+
+  async answer(name: string, call: Call): Promise<unknown> {
+    if (!this.names.includes(name)) throw new Refusal('missing', 'There is no such route');
+    if (name in this.#open) return await this.#open[name as OpenName](call);
+    const { info, visitors } = this.#services;
+    if (EDITS.includes(name) && !info.allowsEdits) {
+      throw new Refusal('forbidden', 'This console is read-only. Start it with --allow-edits');
+    }
+    const weight = Number(LONG.includes(name));
+    if (weight > 0 && this.#longCount >= LONG_COUNT_MAX) {
+      const reason = `${LONG_COUNT_MAX} long operations are in progress`;
+      throw new Refusal('busy', `Cannot start: ${reason}. Try again when one has finished`);
+    }
+    this.#longCount += weight;
+    try {
+      const access = await visitors.access(call.key);
+      return await this.#guarded[name as keyof VisitorRoutes]({ ...call, access });
+    } finally {
+      this.#longCount -= weight;
+    }
+  }
+}
+
+function openRoutes({ info, visitors, monitor }: Services): Routes<OpenName, Call> {
+  return {
+    info: async ({ key }) => ({ ...info, user: visitors.userOf(key) }),
+    ensemble: () => monitor.state(),
+    'sign-in': async ({ fields, key }) => {
+      const scheme = fields.choice('scheme', ['digest', 'sasl']);
+      const login = { scheme, user: fields.text('user'), password: fields.text('password') };
+      const newKey = await visitors.signIn(login);
+      visitors.signOut(key);
+      return { key: newKey };
+    },
+    'sign-out': async ({ key }) => visitors.signOut(key),
+  };
+}
+
+function treeRoutes(lists: ChildLists) {
+  return {
+    head: async ({ access, fields }) => headOf(access, await access.require(fields.path)),
+    value: ({ access, fields }) => readValue(access, fields.path),
+    children: ({ access, fields }) =>
+      lists.page(access, fields.path, fields.text('filter'), fields.integer('offset')),
+    search: ({ access, fields, job }) => {
+      const query = { text: fields.text('text'), inValues: fields.flag('inValues') };
+      return search(access, { path: fields.path, ...query }, job);
+    },
+    create: ({ access, fields }) =>
+      createZnode(access, fields.path, draftOf(fields), fields.texts('acl')),
+    write: ({ access, fields }) => writeValue(access, seenOf(fields), draftOf(fields)),
+    'set-acl': ({ access, fields }) => writeAcl(access, seenOf(fields), fields.texts('acl')),
+    'plan-deletion': ({ access, fields, job }) => planDeletion(access, fields.path, job),
+    delete: ({ access, fields, job }) =>
+      deleteSubtree(access, fields.path, fields.text('fingerprint'), job),
+    export: async ({ access, fields, job }) => ({
+      yaml: await exportSubtree(access, fields.path, job),
+    }),
+    import: ({ access, fields, job }) => {
+      const file = Buffer.from(fields.text('base64'), 'base64');
+      const isDryRun = fields.flag('isDryRun');
+      return importSubtree(access, { path: fields.path, file, isDryRun }, job);
+    },
+  } satisfies Partial<VisitorRoutes>;
+}
+
+function clientRoutes(directory: ClientDirectory, lists: ChildLists) {
+  const locks = new Locks(directory, lists);
+  return {
+    activity: ({ access, fields }) =>
+      busiest(access, directory, fields.choice('order', ['requests', 'bytes'])),
+    sessions: ({ access, fields }) => listSessions(access, directory, fields.text('filter')),
+    session: ({ access, fields }) => describeSession(access, directory, fields.text('alias')),
+    locks: ({ access }) => locks.all(access),
+    lock: ({ access, fields }) => locks.one(access, fields.path),
+  } satisfies Partial<VisitorRoutes>;
+}
+
+function historyRoutes(history: History | null) {
+  const required = (): History => {
+    if (history !== null) return history;
+    throw new Refusal('missing', 'This console has no history. Start it with --history');
+  };
+  return {
+    history: ({ access, fields, job }) => {
+      const wish = { cursor: fields.text('until'), isOne: fields.flag('isOne') };
+      return required().changes(access, fields.path, wish, job);
+    },
+    restore: ({ access, fields, job }) => {
+      const what = { beforeZxid: fields.text('beforeZxid'), deleter: fields.text('deleter') };
+      const wish = { path: fields.path, isDryRun: fields.flag('isDryRun'), ...what };
+      return required().restore(access, wish, job);
+    },
+  } satisfies Partial<VisitorRoutes>;
+}
+
+function draftOf(fields: Fields): Draft {
+  return {
+    form: fields.choice('form', ['null', 'text', 'json', 'binary']),
+    text: fields.text('text'),
+    compression: fields.choice('compression', ['none', 'gzip', 'zlib']),
+    isCrlf: fields.flag('isCrlf'),
+  };
+}
+
+function seenOf(fields: Fields): Seen {
+  return { path: fields.path, czxid: fields.text('czxid'), version: fields.integer('version') };
+}

@@ -1,0 +1,31 @@
+/** Recognizes the znodes of Curator's and kazoo's locks and elections, and finds the holders. */
+
+const CONTENDER = /(lock-|latch-|__READ__|__WRIT__|__lock__|__rlock__)(\d{10})$/;
+const SHARED: readonly string[] = ['__READ__', '__rlock__'];
+
+export interface RankedContender {
+  readonly name: string;
+  readonly isHolder: boolean;
+  readonly isShared: boolean;
+}
+
+export function isContender(name: string): boolean {
+  return CONTENDER.test(name);
+}
+
+/** Orders by sequence number. A reader holds the lock unless a writer has a lower number. */
+export function rankContenders(names: readonly string[]): RankedContender[] {
+  const contenders = names
+    .flatMap((name) => {
+      const [, kind, digits] = CONTENDER.exec(name) ?? [];
+      return kind === undefined
+        ? []
+        : { name, isShared: SHARED.includes(kind), at: Number(digits) };
+    })
+    .sort((a, b) => a.at - b.at);
+  const first = contenders[0]?.at;
+  const firstWriter = contenders.find(({ isShared }) => !isShared)?.at ?? Infinity;
+  return contenders.map(({ name, isShared, at }) => {
+    return { name, isShared, isHolder: isShared ? at <= firstWriter : at === first };
+  });
+}

@@ -1,0 +1,90 @@
+/** Checks the visitor's permission for each change of a copy before it passes the change on. */
+
+import { type Acl, Perms } from '@zabra/client';
+import { aclKey, isPublic, OPEN_KEY } from '../../subtree/comparison.ts';
+import { type Change, type TreeTarget, TreeWriter } from '../../subtree/tree-writer.ts';
+import type { Access } from '../access/access.ts';
+import { parentOf } from '../api/paths.ts';
+import { Refusal } from '../api/refusal.ts';
+import { refuseSystem } from './editing.ts';
+
+export class GuardedTarget implements TreeTarget {
+  readonly #access: Access;
+  readonly #target: TreeTarget;
+  /** Znodes whose ACL this copy decides: it has created them, or may replace their ACL. */
+  readonly #owned = new Set<string>();
+  /** Permissions that were found, as `bit path`. */
+  readonly #permitted = new Set<string>();
+
+  /** ACLs that the servers accept. */
+  readonly #valid = new Set([OPEN_KEY]);
+
+  constructor(access: Access, target: TreeTarget) {
+    this.#access = access;
+    this.#target = target;
+  }
+
+  async write(change: Change): Promise<void> {
+    const { op, path } = change;
+    refuseSystem(path);
+    if (op === 'setData') await this.#require(path, Perms.WRITE, 'change');
+    else if (op === 'delete')
+      await this.#require(parentOf(path), Perms.DELETE, 'delete a child of');
+    else {
+      await this.#require(parentOf(path), Perms.CREATE, 'create a child of');
+      await this.#validate(path, change.op === 'create' ? (change.acl ?? []) : []);
+      this.#owned.add(path);
+    }
+    await this.#target.write(change);
+  }
+
+  async setAcl(path: string, acl: readonly Acl[]): Promise<void> {
+    await this.#own(path);
+    await this.#validate(path, acl);
+    await this.#target.setAcl(path, acl);
+  }
+
+  async protect(path: string, acl: readonly Acl[]): Promise<void> {
+    await this.#own(path);
+    await this.#validate(path, acl);
+    await this.#target.protect(path, acl);
+  }
+
+  checkAcl(path: string, acl: readonly Acl[]): Promise<void> {
+    return this.#target.checkAcl(path, acl);
+  }
+
+  async raiseCounter(path: string, count: number, onStep: () => void): Promise<void> {
+    await this.#require(path, Perms.CREATE, 'create a child of');
+    await this.#require(path, Perms.DELETE, 'delete a child of');
+    await this.#target.raiseCounter(path, count, onStep);
+  }
+
+  end(): Promise<void> {
+    return this.#target.end();
+  }
+
+  /** A dry run must find what would leave a znode under its temporary ACL. */
+  async #validate(path: string, acl: readonly Acl[]): Promise<void> {
+    if (this.#valid.has(aclKey(acl))) return;
+    if (!isPublic(acl) && this.#access.grants.ids.length === 0) {
+      const reason = 'without a login, it would be open to everyone for a while. Sign in';
+      throw new Refusal('forbidden', `Cannot write the protected znode "${path}": ${reason}`);
+    }
+    await new TreeWriter(this.#access.client).checkAcl(path, acl);
+    this.#valid.add(aclKey(acl));
+  }
+
+  async #own(path: string): Promise<void> {
+    refuseSystem(path);
+    await this.#require(path, Perms.ADMIN, 'change the ACL of');
+    this.#owned.add(path);
+  }
+
+  async #require(path: string, permission: number, action: string): Promise<void> {
+    const key = `${permission} ${path}`;
+    if (this.#owned.has(path) || this.#permitted.has(key)) return;
+    await this.#access.require(path, permission, action);
+    this.#permitted.add(key);
+  }
+}

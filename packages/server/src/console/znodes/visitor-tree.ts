@@ -1,0 +1,62 @@
+/** Gives exports and imports a live tree that refuses what the visitor may not read. */
+
+import { Perms } from '@zabra/client';
+import { counted, sizeText } from '../../host/amount-text.ts';
+import { LiveTree } from '../../subtree/live-tree.ts';
+import type { TreeSource, Znode } from '../../subtree/znode.ts';
+import type { Access } from '../access/access.ts';
+import { isGranted } from '../access/grants.ts';
+import { forbidden, Refusal } from '../api/refusal.ts';
+
+export const TRANSFER_BYTES_MAX = 32 << 20;
+export const TRANSFER_COUNT_MAX = 100_000;
+
+export function tooLarge(): Refusal {
+  const limit = `${counted(TRANSFER_COUNT_MAX, 'znode')} or ${sizeText(TRANSFER_BYTES_MAX)}`;
+  const remedy = 'Use "zabra tree export", "zabra tree import" or "zabra snapshot restore"';
+  return new Refusal('limit', `Cannot transfer more than ${limit} in the console. ${remedy}`);
+}
+
+export class VisitorTree implements TreeSource {
+  readonly hasSystemZnode = true;
+  readonly #access: Access;
+  readonly #live: LiveTree;
+  #bytes = 0;
+
+  constructor(access: Access) {
+    this.#access = access;
+    this.#live = new LiveTree(access.client);
+  }
+
+  async read(paths: readonly string[]): Promise<readonly (Znode | null)[]> {
+    await Promise.all(paths.map((path) => this.#admit(path)));
+    const znodes = await this.#live.read(paths);
+    for (const [index, znode] of znodes.entries()) {
+      // The znode may have been created, or its ACL changed, since the first check.
+      if (znode !== null) this.#check(paths[index] ?? '', znode.acl);
+    }
+    return znodes;
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  async #admit(path: string): Promise<void> {
+    const found = await this.#access.look(path);
+    if (found === 'missing') return;
+    if (found === 'forbidden') throw forbidden('read', path);
+    this.#check(path, found.acl);
+    this.#bytes += found.stat.dataLength;
+    const isTooWide = found.stat.numChildren > TRANSFER_COUNT_MAX;
+    if (isTooWide || this.#bytes > TRANSFER_BYTES_MAX) throw tooLarge();
+  }
+
+  #check(path: string, acl: Znode['acl']): void {
+    if (!this.#access.permits(acl, Perms.READ)) throw forbidden('read', path);
+    const hasHashes = acl.some(({ scheme }) => scheme === 'digest');
+    if (hasHashes && !isGranted(this.#access.grants, acl, Perms.ADMIN)) {
+      throw forbidden('read the password hashes of', path);
+    }
+  }
+}

@@ -1,0 +1,135 @@
+/**
+ * Replays the whole history in a backup archive or a data directory, from its oldest snapshot on,
+ * and lets an observer see the state before and after each transaction. After a gap or damage, the
+ * replay continues from the next snapshot. A server may be writing to the files at the same time.
+ */
+
+import path from 'node:path';
+import { counterOf, ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
+import type { DataDirectories } from '../../config/data-directories.ts';
+import { FileReader } from '../../io/disk/file-reader.ts';
+import { whyDiscontinuous } from '../../log/continuity.ts';
+import { LOG_HEADER_BYTES } from '../../log/log-format.ts';
+import { RECORD_BYTES_MAX, SegmentReader } from '../../log/segment-reader.ts';
+import { type NamedFile, surveyDirectories } from '../../log/survey.ts';
+import type { ReplicatedState } from '../../ops/replicated-state.ts';
+import { archiveAt } from '../archive/archive-layout.ts';
+import { hex, readManifest } from '../archive/manifest.ts';
+import { checkExists } from './backup.ts';
+import { directoriesOf } from './directory-backup.ts';
+import { readSnapshotFile } from '../snapshot-file.ts';
+import { newestTrace } from '../stored-history.ts';
+
+export interface ReplayObserver {
+  /** The replay starts, or continues after a gap, with this state. */
+  onBase(state: ReplicatedState): void;
+  /**
+   * Must call `apply` once. The replay waits for a returned promise. `isExact` is false while the
+   * state may hold later changes, because Apache's servers keep writing during a snapshot.
+   */
+  onTxn(txn: Buffer, zxid: number, isExact: boolean, apply: () => void): Promise<void> | null;
+  /** Reports a part of the history that is missing. */
+  onGap(reason: string): void;
+}
+
+export interface Stretch {
+  readonly directories: DataDirectories;
+  /** An archive ignores what its manifest does not list. */
+  readonly lastZxid: number;
+}
+
+/** Throws if the location has no history. Of an archive, only the latest timeline is used. */
+export function stretchesOf(place: string): readonly Stretch[] {
+  checkExists(place);
+  const archive = archiveAt(place);
+  if (archive === null) return [{ directories: directoriesOf(place), lastZxid: ZXID_MAX }];
+  const ranges = readManifest(archive);
+  const latest = ranges.filter(({ timeline }) => timeline === ranges.at(-1)?.timeline);
+  return latest.map(({ id, lastZxid }) => {
+    const directory = path.join(archive, String(id));
+    return { directories: { snap: directory, log: directory }, lastZxid };
+  });
+}
+
+export async function replayHistory(place: string, observer: ReplayObserver): Promise<void> {
+  let reached = ZXID_NONE;
+  for (const stretch of stretchesOf(place)) {
+    const reader = new FileReader(stretch.directories);
+    try {
+      reached = await replayStretch(reader, stretch, reached, observer);
+    } finally {
+      reader.close();
+    }
+  }
+}
+
+/** Returns the last zxid that was reached. */
+async function replayStretch(
+  reader: FileReader,
+  { directories, lastZxid }: Stretch,
+  reachedBefore: number,
+  observer: ReplayObserver,
+): Promise<number> {
+  const { snapshots, segments } = surveyDirectories(reader);
+  let reached = reachedBefore;
+  let hasBase = false;
+  for (const { name, zxid } of snapshots.toReversed()) {
+    if ((hasBase && zxid <= reached) || zxid > lastZxid) continue;
+    let state: ReplicatedState;
+    try {
+      ({ state } = readSnapshotFile(path.join(directories.snap, name)));
+    } catch {
+      // The reason may name a znode.
+      observer.onGap(`The snapshot "${name}" is damaged or incomplete`);
+      continue;
+    }
+    if (reached !== ZXID_NONE && zxid > reached && counterOf(zxid) > 0) {
+      observer.onGap(`The changes after ${hex(reached)} and up to ${hex(zxid)} are not in the log`);
+    }
+    hasBase = true;
+    observer.onBase(state);
+    await replayLog(new SegmentReader(reader, RECORD_BYTES_MAX), segments, lastZxid, {
+      state,
+      observer,
+    });
+    reached = state.lastProcessedZxid;
+  }
+  if (!hasBase) throw new Error(`Cannot read "${directories.snap}": it has no usable snapshot`);
+  if (lastZxid !== ZXID_MAX && reached < lastZxid && counterOf(lastZxid) > 0) {
+    observer.onGap(`The changes after ${hex(reached)} are missing from the archive`);
+  }
+  return reached;
+}
+
+async function replayLog(
+  entry: SegmentReader,
+  segments: readonly NamedFile[],
+  lastZxid: number,
+  { state, observer }: { readonly state: ReplicatedState; readonly observer: ReplayObserver },
+): Promise<void> {
+  const fuzzyUntil = newestTrace(state.database.tree);
+  const apply = (): void => {
+    if (!state.replay(entry.buffer, entry.start, entry.end).isMalformed) return;
+    throw new Error(`Cannot read the history: the transaction ${hex(entry.zxid)} is malformed`);
+  };
+  for (const [index, { name }] of segments.entries()) {
+    const next = segments[index + 1];
+    if (next !== undefined && next.zxid <= state.lastProcessedZxid + 1) continue;
+    entry.open(name);
+    while (entry.next() === 'entry') {
+      const { buffer, start, end, zxid, entryPosition } = entry;
+      if (zxid > lastZxid) return;
+      if (zxid <= state.lastProcessedZxid) continue;
+      const link = entryPosition === LOG_HEADER_BYTES ? entry.link : ZXID_NONE;
+      const gap = whyDiscontinuous(state.lastProcessedZxid, zxid, link);
+      if (gap !== null) return observer.onGap(`The history has a gap: ${gap}`);
+      const txn = Buffer.from(buffer.buffer, buffer.byteOffset + start, end - start);
+      const waiting = observer.onTxn(txn, zxid, zxid > fuzzyUntil, apply);
+      if (waiting !== null) await waiting;
+    }
+    // A file may end within an entry after a crash, or while it is written.
+    if (entry.damage !== null && entry.damage.kind !== 'cut') {
+      return observer.onGap(`The log "${name}" is damaged after ${hex(state.lastProcessedZxid)}`);
+    }
+  }
+}

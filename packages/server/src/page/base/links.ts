@@ -1,0 +1,25 @@
+/** Converts between the fragment of the page's address and a view with its znode path. */
+
+import { useEffect, useState } from 'preact/hooks';
+
+export const VIEWS = ['ensemble', 'tree', 'clients', 'history'] as const;
+export type View = (typeof VIEWS)[number];
+
+export function linkTo(view: View, path = '/'): string {
+  return `#/${view}${path === '/' ? '' : path.split('/').map(encodeURIComponent).join('/')}`;
+}
+
+export function useLocation(): { readonly view: View; readonly path: string } {
+  const [hash, setHash] = useState(location.hash);
+  useEffect(() => addEventListener('hashchange', () => setHash(location.hash)), []);
+  const [, name, path = ''] = /^#\/(\w+)(.*?)\/?$/s.exec(hash) ?? [];
+  return { view: VIEWS.find((view) => view === name) ?? 'ensemble', path: decoded(path) || '/' };
+}
+
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}

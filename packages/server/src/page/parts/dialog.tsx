@@ -1,0 +1,60 @@
+/** A modal form. The browser keeps the focus inside it, and returns the focus when it closes. */
+
+import type { ComponentChildren } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+
+interface DialogProps {
+  readonly title: string;
+  /** The label of the main button; null if there is none. */
+  readonly submit: string | null;
+  readonly isDangerous?: boolean;
+  readonly isBusy?: boolean;
+  /** Escape does not discard what the visitor has typed. */
+  readonly isDirty?: boolean;
+  /** The label of the button that closes it. */
+  readonly close?: string;
+  readonly more?: ComponentChildren;
+  readonly children: ComponentChildren;
+  readonly onSubmit?: () => void;
+  readonly onClose: () => void;
+}
+
+export function Dialog(props: DialogProps) {
+  const { title, submit, isBusy = false, close = 'Cancel' } = props;
+  const dialog = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => {
+    const element = dialog.current;
+    element?.showModal();
+    return () => element?.close();
+  }, []);
+  const onKeyDown = (event: KeyboardEvent): void => {
+    if (event.key === 'Escape' && (isBusy || props.isDirty)) event.preventDefault();
+  };
+  const onSubmit = (event: Event): void => {
+    event.preventDefault();
+    if (submit !== null && !isBusy) props.onSubmit?.();
+  };
+  return (
+    <dialog ref={dialog} aria-label={title} onKeyDown={onKeyDown} onCancel={props.onClose}>
+      <form onSubmit={onSubmit}>
+        <h2>{title}</h2>
+        {props.children}
+        <footer>
+          {props.more}
+          <button type="button" disabled={isBusy} onClick={props.onClose}>
+            {close}
+          </button>
+          {submit !== null && (
+            <button
+              type="submit"
+              class={props.isDangerous ? 'danger' : 'primary'}
+              aria-disabled={isBusy}
+            >
+              {submit}
+            </button>
+          )}
+        </footer>
+      </form>
+    </dialog>
+  );
+}

@@ -1,0 +1,75 @@
+/**
+ * Edits the data of a znode: type, review the difference, save. After a conflict, the draft is
+ * kept, and the visitor sees the other change before deciding to replace it.
+ */
+
+import { useState } from 'preact/hooks';
+import { useAction } from '../base/requests.ts';
+import { type CallError, call, type Reply } from '../base/server.ts';
+import { Dialog } from '../parts/dialog.tsx';
+import { ValueDifference } from '../parts/difference.tsx';
+import { Notice, StatusOf } from '../parts/states.tsx';
+import { DraftEditor, draftOf, whyNotJson } from './draft-editor.tsx';
+
+interface EditProps {
+  readonly path: string;
+  readonly znode: Reply<'value'>;
+  readonly onClose: () => void;
+}
+
+export function EditDialog({ path, znode, onClose }: EditProps) {
+  const [base, setBase] = useState(znode);
+  const [opened] = useState(znode.value);
+  const [first] = useState(() =>
+    draftOf(opened.form === 'null' ? { ...opened, form: 'text' } : opened),
+  );
+  const [draft, setDraft] = useState(first);
+  const [isReviewing, setReviewing] = useState(false);
+  const action = useAction();
+  const hasConflict = base.value !== opened;
+  const save = async (): Promise<void> => {
+    const { czxid, version } = base.stat;
+    try {
+      await call('write', { path, czxid, version, ...draft });
+      onClose();
+    } catch (error) {
+      if ((error as CallError).kind !== 'conflict') throw error;
+      setBase(await call('value', { path }));
+    }
+  };
+  const saving = hasConflict ? `Replace version ${base.stat.version}` : 'Save';
+  const complaint = isReviewing ? whyNotJson(draft) : null;
+  return (
+    <Dialog
+      title={`Edit ${path}`}
+      submit={isReviewing ? saving : 'Review changes'}
+      isDangerous={isReviewing && hasConflict}
+      isBusy={action.isBusy}
+      isDirty={draft !== first}
+      more={
+        isReviewing && (
+          <button type="button" onClick={() => setReviewing(false)}>
+            Back
+          </button>
+        )
+      }
+      onSubmit={() => (isReviewing ? action.run(save) : setReviewing(true))}
+      onClose={onClose}
+    >
+      {hasConflict && (
+        <>
+          <Notice tone="bad">
+            Someone changed this znode while you were editing. Your edit was not saved.
+          </Notice>
+          <h3>Their change</h3>
+          <ValueDifference before={opened} after={base.value} />
+        </>
+      )}
+      {!isReviewing && <DraftEditor draft={draft} onChange={setDraft} />}
+      {isReviewing && <h3>Your change to version {base.stat.version}</h3>}
+      {isReviewing && <ValueDifference before={base.value} after={draft} />}
+      {complaint !== null && <Notice tone="warn">{complaint}</Notice>}
+      <StatusOf of={action} />
+    </Dialog>
+  );
+}

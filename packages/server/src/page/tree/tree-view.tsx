@@ -1,0 +1,124 @@
+/** The Tree view: one znode, next to its children or, if it has none, its siblings. */
+
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { lineageOf, parentOf } from '../../console/api/paths.ts';
+import type { ConsoleInfo, ZnodeHead } from '../../console/api/shapes.ts';
+import { linkTo } from '../base/links.ts';
+import { useAction, useReply } from '../base/requests.ts';
+import { PathForm } from '../parts/fields.tsx';
+import { StatusOf } from '../parts/states.tsx';
+import { ChildList } from './child-list.tsx';
+import { CreateDialog } from './create-dialog.tsx';
+import { DeleteDialog } from './delete-dialog.tsx';
+import { SearchDialog } from './search-dialog.tsx';
+import { ExportButton, ImportButton } from './transfer.tsx';
+import { AclCard, DataCard, LockCard, StatCard } from './znode-cards.tsx';
+
+const REFRESH_MS = 1000;
+
+interface TreeProps {
+  readonly path: string;
+  readonly info: ConsoleInfo;
+}
+
+export function TreeView({ path, info }: TreeProps) {
+  const [list, setList] = useState<{ parent: string; version: string } | null>(null);
+  const [isLock, setLock] = useState(false);
+  const onHead = (head: ZnodeHead | null): void => {
+    if (head !== null && head.stat.childCount > 0)
+      setList({ parent: path, version: head.stat.pzxid });
+    else setList({ parent: parentOf(path), version: '' });
+  };
+  return (
+    <>
+      <div class="title">
+        <h1 class="crumbs">
+          {[...lineageOf(path, '/')].reverse().map((at) => (
+            <a href={linkTo('tree', at)} aria-current={at === path && 'page'}>
+              {at === '/' ? 'Tree' : at.slice(at.lastIndexOf('/') + 1)}
+            </a>
+          ))}
+        </h1>
+        <PathForm key={path} view="tree" path={path} />
+      </div>
+      <div class="split">
+        <div>
+          {list !== null && (
+            <ChildList key={list.parent} {...list} current={path} onLock={setLock} />
+          )}
+        </div>
+        <Znode
+          key={path}
+          path={path}
+          info={info}
+          isLock={isLock && list?.parent === path}
+          onHead={onHead}
+        />
+      </div>
+    </>
+  );
+}
+
+interface ZnodeProps extends TreeProps {
+  readonly isLock: boolean;
+  readonly onHead: (head: ZnodeHead | null) => void;
+}
+
+function Znode({ path, info, isLock, onHead }: ZnodeProps) {
+  const reply = useReply('head', { path }, REFRESH_MS);
+  const [dialog, setDialog] = useState<'search' | 'create' | 'delete' | null>(null);
+  const exporting = useAction();
+  // An open dialog keeps its draft even if the znode is deleted meanwhile.
+  const last = useRef(reply.data);
+  if (reply.data !== null || document.querySelector('dialog[open]') === null)
+    last.current = reply.data;
+  const head = last.current;
+  useEffect(() => {
+    if (!reply.isBusy) onHead(reply.data);
+  }, [reply.data?.stat.pzxid, reply.isBusy]);
+  const { allowsEdits, hasHistory } = info;
+  const onClose = (): void => setDialog(null);
+  const history = hasHistory && (
+    <a class="button" href={linkTo('history', path)}>
+      History
+    </a>
+  );
+  return (
+    <div class="stack">
+      <StatusOf of={reply} />
+      {head === null && reply.error?.kind === 'missing' && <div class="line">{history}</div>}
+      {head !== null && (
+        <>
+          <div class="line">
+            <button type="button" onClick={() => setDialog('search')}>
+              Search
+            </button>
+            {history}
+            <ExportButton path={path} action={exporting} />
+            {allowsEdits && <ImportButton path={path} />}
+            {allowsEdits && head.may.create && (
+              <button type="button" onClick={() => setDialog('create')}>
+                New child
+              </button>
+            )}
+            {allowsEdits && path !== '/' && (
+              <button type="button" class="warning" onClick={() => setDialog('delete')}>
+                Delete
+              </button>
+            )}
+          </div>
+          <StatusOf of={exporting} />
+          {isLock && <LockCard path={path} />}
+          <DataCard path={path} head={head} allowsEdits={allowsEdits} onChanged={reply.reload} />
+          <div class="pair">
+            <StatCard head={head} />
+            <AclCard path={path} head={head} allowsEdits={allowsEdits} onChanged={reply.reload} />
+          </div>
+          {dialog === 'search' && <SearchDialog path={path} onClose={onClose} />}
+          {dialog === 'create' && <CreateDialog path={path} head={head} onClose={onClose} />}
+          {dialog === 'delete' && <DeleteDialog path={path} onClose={onClose} />}
+        </>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,19 @@
+/** Retrieves the recent elections, repairs and warnings of a member with the word `evnt`. */
+
+import type { ConnectionOptions } from 'node:tls';
+import type { NotableEvent } from '../peer/context/notable-events.ts';
+import { askWord } from './four-letter-word.ts';
+import type { MemberPlace } from './members.ts';
+
+const ASK_MS_MAX = 3000;
+
+/** Returns the events, or why the member reports none. Rejects if it cannot be reached. */
+export async function askEvents(
+  { host, port }: MemberPlace,
+  tls: ConnectionOptions | null,
+): Promise<readonly NotableEvent[] | string> {
+  const answer = await askWord(host, port, 'evnt', ASK_MS_MAX, tls);
+  if (answer.startsWith('{"events":[')) return JSON.parse(answer).events;
+  if (answer.includes('not in the whitelist')) return 'add evnt to its 4lw.commands.whitelist';
+  return 'they need a release of Zabra that has the word evnt';
+}
