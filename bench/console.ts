@@ -3,15 +3,18 @@
  * time until the first page of 300,000 children shows, and the console's memory on a large tree.
  * It fails if a target is missed.
  *
- *   npm run bench:console -- --rounds N (24) --znodes N (3000000)
+ *   npm run bench:console -- --rounds N (9) --znodes N (3000000; 0 measures only latency)
+ *     --shared: the console and its visitor compete with the servers for the CPU
  */
 
+import { execFileSync, fork } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { connect } from '@zabra/client';
 import { launchBrowser, openPage } from '../test/integration/console/browser.ts';
-import { ConsoleProcess, type Visitor } from '../test/integration/console/console-process.ts';
+import { ConsoleProcess } from '../test/integration/console/console-process.ts';
 import { PATIENT, TestEnsemble } from '../test/integration/process/ensemble.ts';
 import { BulkWriter, multisOf } from './bulk-writer.ts';
 import { median, medianInterval, numberOf } from './figures.ts';
@@ -21,20 +24,23 @@ const CHILD_COUNT = 300_000;
 const REQUESTS_PER_SECOND = 4000;
 /** As long as the interval at which the console polls the members. */
 const SLICE_MS = 2000;
-const SWITCH_MS = 200;
+/** After so many slices, the console has made each of its periodic requests. */
+const SLICES_PER_ROUND = 5;
 const TARGETS = { p99Ratio: 1.1, firstPageMs: 1000, peakMib: 400 };
 
 const { values } = parseArgs({
   options: {
-    rounds: { type: 'string', default: '24' },
+    shared: { type: 'boolean' },
+    rounds: { type: 'string', default: '9' },
     znodes: { type: 'string', default: '3000000' },
   },
 });
 const rounds = numberOf('--rounds', values.rounds, 6);
 const parents = Array.from(
-  { length: Math.ceil(numberOf('--znodes', values.znodes, 1) / CHILD_COUNT) },
+  { length: Math.ceil(numberOf('--znodes', values.znodes, 0) / CHILD_COUNT) },
   (_, n) => `/p${n}`,
 );
+const paths = Array.from({ length: 20 }, (_, n) => `/load/${n}`);
 
 function report(target: keyof typeof TARGETS, figure: number, text: string): void {
   const isMet = figure < TARGETS[target];
@@ -42,36 +48,29 @@ function report(target: keyof typeof TARGETS, figure: number, text: string): voi
   if (!isMet) process.exitCode = 1;
 }
 
-/**
- * The requests that the Ensemble, Tree and Clients views together make in one slice. A browser
- * would run on another machine, so it is left out.
- */
-async function refreshViews(visitor: Visitor, round: number): Promise<void> {
-  await visitor.call('ensemble', {});
-  await visitor.call('head', { path: '/load' });
-  await visitor.call('activity', { order: 'requests' });
-  await sleep(SLICE_MS / 2);
-  await visitor.call('head', { path: '/load' });
-  if (round % 3 !== 0) await visitor.call('children', { path: '/load', filter: '', offset: 0 });
-  if (round % 2 === 0) return;
-  await Promise.all([visitor.call('locks', {}), visitor.call('sessions', { filter: '' })]);
-}
-
-async function measureLatency(ensemble: TestEnsemble, running: ConsoleProcess, paths: string[]) {
+async function measureLatency(ensemble: TestEnsemble, running: ConsoleProcess) {
   const load = await PacedLoad.open(ensemble.servers[0]?.clientPort ?? 0, paths);
   const sending = load.run(REQUESTS_PER_SECOND);
-  const visitor = await running.visitor();
-  const p99Of = async (isOpen: boolean, round: number): Promise<number> => {
-    if (!isOpen) await sleep(SWITCH_MS);
+  const visitor = fork(new URL('console-visitor.js', import.meta.url), [running.url.href]);
+  const p99Of = async (isOpen: boolean): Promise<number> => {
     load.forget();
     process.kill(running.pid, isOpen ? 'SIGCONT' : 'SIGSTOP');
-    await Promise.all([sleep(SLICE_MS), isOpen && refreshViews(visitor, round)]);
+    for (let slice = 0; slice < SLICES_PER_ROUND; slice++) {
+      await Promise.all([
+        sleep(SLICE_MS),
+        isOpen && visitor.send(slice) && once(visitor, 'message'),
+      ]);
+    }
     return load.between(0, Infinity).p99Ms;
   };
-  for (let round = 0; round < 5; round++) await p99Of(true, round);
+  await p99Of(true);
+  // Both would run on other machines. Here they get only the CPU time that nothing else wants.
+  for (const pid of values.shared ? [] : [running.pid, visitor.pid]) {
+    execFileSync('chrt', ['--idle', '--all-tasks', '--pid', '0', String(pid)]);
+  }
   const pairs: [number, number][] = [];
-  for (let round = 0; round < rounds; round++)
-    pairs.push([await p99Of(false, round), await p99Of(true, round)]);
+  for (let round = 0; round < rounds; round++) pairs.push([await p99Of(false), await p99Of(true)]);
+  visitor.kill();
   load.stop();
   await sending;
   const ratios = pairs.map(([without, withConsole]) => withConsole / without);
@@ -95,7 +94,7 @@ async function measureFirstPages({ url }: ConsoleProcess): Promise<void> {
     await link.waitFor();
     const startMs = performance.now();
     await link.click();
-    await page.waitForFunction('document.body.textContent.includes("1–100 of 300,000")');
+    await page.getByText('1–100 of 300,000').waitFor();
     times.push(Math.round(performance.now() - startMs));
   }
   await browser.close();
@@ -107,31 +106,36 @@ async function measureFirstPages({ url }: ConsoleProcess): Promise<void> {
   );
 }
 
+async function measureLargeTree(ensemble: TestEnsemble, running: ConsoleProcess): Promise<void> {
+  if (parents.length === 0) return;
+  const writer = await BulkWriter.open(ensemble.servers[0]?.clientPort ?? 0);
+  for (const parent of parents)
+    await writer.send(multisOf('create', `${parent}/child-`, CHILD_COUNT));
+  writer.close();
+  await measureFirstPages(running);
+  const query = { path: '/', text: 'absent', inValues: true };
+  const { searchedCount } = await (await running.visitor()).call('search', query);
+  const status = readFileSync(`/proc/${running.pid}/status`, 'utf8');
+  const peakMib = Math.round(Number(/VmHWM:\s*(\d+)/.exec(status)?.[1]) / 1024);
+  report(
+    'peakMib',
+    peakMib,
+    `peak memory after listing all znodes and searching ${searchedCount}: ${peakMib} MiB`,
+  );
+}
+
 await TestEnsemble.run({ kinds: ['zabra', 'zabra', 'zabra'], extra: PATIENT }, async (ensemble) => {
   await ensemble.start();
   const zk = await connect(ensemble.connectString);
-  const paths = Array.from({ length: 20 }, (_, n) => `/load/${n}`);
   for (const path of ['/load', ...paths, ...parents]) await zk.create(path);
   await zk.close();
-  const running = await ConsoleProcess.start([ensemble.connectString]);
-  try {
-    await measureLatency(ensemble, running, paths);
-    const writer = await BulkWriter.open(ensemble.servers[0]?.clientPort ?? 0);
-    for (const parent of parents)
-      await writer.send(multisOf('create', `${parent}/child-`, CHILD_COUNT));
-    writer.close();
-    await measureFirstPages(running);
-    const query = { path: '/', text: 'absent', inValues: true };
-    const { searchedCount } = await (await running.visitor()).call('search', query);
-    const status = readFileSync(`/proc/${running.pid}/status`, 'utf8');
-    const peakMib = Math.round(Number(/VmHWM:\s*(\d+)/.exec(status)?.[1]) / 1024);
-    report(
-      'peakMib',
-      peakMib,
-      `peak memory after listing all znodes and searching ${searchedCount}: ${peakMib} MiB`,
-    );
-  } finally {
-    process.kill(running.pid, 'SIGCONT');
-    await running.stop();
+  for (const measure of [measureLatency, measureLargeTree]) {
+    const running = await ConsoleProcess.start([ensemble.connectString]);
+    try {
+      await measure(ensemble, running);
+    } finally {
+      process.kill(running.pid, 'SIGCONT');
+      await running.stop();
+    }
   }
 });

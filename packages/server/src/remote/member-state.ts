@@ -4,6 +4,7 @@
  * which is on by default in Apache ZooKeeper 3.9.
  */
 
+import { setTimeout as pause } from 'node:timers/promises';
 import type { ConnectionOptions } from 'node:tls';
 import { formatHostPort, isSameHost } from '@zabra/protocol';
 import { askWord, parseSrvr, parseZxid } from './four-letter-word.ts';
@@ -71,8 +72,14 @@ export interface AskOptions {
   readonly tls: ConnectionOptions | null;
   /** Null: members share the host, so it is not known whose AdminServer answers. */
   readonly adminPort: number | null;
+  /** If the member still has this role, only `srvr` is sent, and the other values are reused. */
+  readonly recent?: MemberState | undefined;
+  /** The pause between `srvr` and the other words. */
+  readonly pauseMs?: number;
 }
 
+/** A report pauses a member for a few ms. Writes go on if the members do not pause together. */
+export const STAGGER_MS = 40;
 const ASK_MS_MAX = 3000;
 const NOTHING = {
   watchCount: null,
@@ -88,11 +95,17 @@ export function askMembers(
   places: readonly MemberPlace[],
   tls: ConnectionOptions | null,
   adminPort: number,
+  recent: readonly MemberState[] = [],
 ): Promise<MemberState[]> {
   return Promise.all(
-    places.map((place) => {
+    places.map((place, index) => {
       const isAlone = places.filter(({ host }) => isSameHost(host, place.host)).length === 1;
-      return askMember(place, { tls, adminPort: isAlone ? adminPort : null });
+      return askMember(place, {
+        tls,
+        adminPort: isAlone ? adminPort : null,
+        recent: recent[index],
+        pauseMs: index * STAGGER_MS,
+      });
     }),
   );
 }
@@ -116,6 +129,12 @@ export async function askMember(place: MemberPlace, options: AskOptions): Promis
     const reason = whyNotServing(integrity);
     return { ...known, zxid: 0, clientCount: null, ...NOTHING, integrity, reason };
   }
+  const { recent } = options;
+  if (recent?.role === role && recent.figures !== undefined) {
+    const figures = { ...recent.figures, ...counts };
+    return { ...recent, ...known, zxid: parseZxid(zxid), clientCount, figures };
+  }
+  await pause(options.pauseMs ?? 0);
   const [facts, digests] = await Promise.all([
     factsOf(place, ask, options.adminPort),
     digestsOf(place, ask, options.adminPort),

@@ -1,7 +1,9 @@
 /** `zabra console`: serves the web console for an ensemble until it is interrupted. */
 
+import os from 'node:os';
 import process from 'node:process';
 import type { Command } from 'commander';
+import { orElse } from '../../config/attempt.ts';
 import { startConsole } from '../../console/console-server.ts';
 import { ADMIN_PORT_DEFAULT } from '../status/status-main.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
@@ -57,6 +59,8 @@ export function consoleCommand(): Command {
 
 async function run(servers: string, flags: ConsoleFlags): Promise<void> {
   const options = consoleOptions(servers, flags);
+  // Servers and their clients on the same machine come first.
+  orElse(undefined, () => os.setPriority(os.constants.priority.PRIORITY_BELOW_NORMAL));
   const running = await startConsole(options).catch((error: NodeJS.ErrnoException) => {
     if (error.syscall !== 'listen' && error.syscall !== 'getaddrinfo') throw error;
     process.exitCode = EXIT_FAILED;

@@ -3,11 +3,11 @@
  * The results are unfiltered: they contain session IDs and paths that a visitor may not see.
  */
 
+import { setTimeout as pause } from 'node:timers/promises';
 import { askWord } from '../../remote/four-letter-word.ts';
 import { askActivity } from '../../remote/member-activity.ts';
-import type { MemberState } from '../../remote/member-state.ts';
+import { type MemberState, STAGGER_MS } from '../../remote/member-state.ts';
 import { addressOf } from '../../remote/members.ts';
-import { WINDOW_MS } from '../../peer/context/activity.ts';
 import type { Monitor } from '../ensemble/monitor.ts';
 import { Cached } from './cached.ts';
 import { type OpenConnection, parseCons, parseDump, parsePathsBySession } from './word-lists.ts';
@@ -32,7 +32,7 @@ export class ClientDirectory {
   readonly connections = new Cached(LIST_MS, () => this.#connections());
   readonly ephemerals = new Cached(LIST_MS, () => this.#ephemerals());
   readonly watches = new Cached(LIST_MS, () => this.#watches());
-  readonly activity = new Cached(WINDOW_MS / 2, () => this.#activity());
+  readonly activity = new Cached(LIST_MS, () => this.#activity());
   readonly #monitor: Monitor;
 
   constructor(monitor: Monitor) {
@@ -74,7 +74,12 @@ export class ClientDirectory {
 
   async #activity() {
     const states = await this.#monitor.states();
-    return await Promise.all(states.map(({ place }) => askActivity(place, this.#monitor.tls)));
+    return await Promise.all(
+      states.map(async ({ place }, index) => {
+        await pause(index * STAGGER_MS);
+        return await askActivity(place, this.#monitor.tls);
+      }),
+    );
   }
 
   async #serving(): Promise<MemberState[]> {

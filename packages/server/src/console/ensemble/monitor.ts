@@ -15,6 +15,8 @@ import { type Poll, sampleOf } from './charts.ts';
 import { Timeline } from './timeline.ts';
 
 const POLL_MS = 2000;
+/** Only one poll in so many asks for more than `srvr`. `mntr` takes a member 5 ms. */
+const POLLS_PER_FULL = 5;
 /** Finding the members opens a session, so it is repeated rarely, and only for an open page. */
 const DISCOVERY_MS = 60_000;
 const FIRST_DISCOVERY_MS = 5000;
@@ -33,6 +35,7 @@ export class Monitor {
   readonly #silence = new Map<string, string | null>();
   readonly #first: Promise<void>;
   #poll: Poll = { timeMs: 0, states: [] };
+  #pollCount = 0;
   #discoveredMs = 0;
   #isWatched = false;
   #timer: NodeJS.Timeout | undefined;
@@ -77,12 +80,16 @@ export class Monitor {
   }
 
   async #run(): Promise<void> {
-    const ask = () => askMembers(this.places, this.tls, this.#adminPort);
-    let states = await ask();
-    if (states.some(({ role }) => role !== null) && (await this.#discover())) states = await ask();
+    const ask = (recent: readonly MemberState[]) =>
+      askMembers(this.places, this.tls, this.#adminPort, recent);
+    const isFull = this.#pollCount++ % POLLS_PER_FULL === 0;
+    let states = await ask(isFull ? [] : this.#poll.states);
+    if (states.some(({ role }) => role !== null) && (await this.#discover()))
+      states = await ask([]);
     const poll = { timeMs: Date.now(), states };
-    for (const state of states) this.#timeline.onState(state, poll.timeMs);
-    await Promise.all(states.map((state) => this.#readEvents(state)));
+    const changes = states.map((state) => this.#timeline.onState(state, poll.timeMs));
+    if (isFull || changes.includes(true))
+      await Promise.all(states.map((one) => this.#readEvents(one)));
     if (this.#poll.timeMs > 0) this.#samples.push(sampleOf(this.#poll, poll));
     if (this.#samples.length > SAMPLES_MAX) this.#samples.shift();
     this.#poll = poll;

@@ -22,18 +22,20 @@ export class Timeline {
     return this.#events;
   }
 
-  onState({ place, role, zxid, reason }: MemberState, timeMs: number): void {
+  /** Returns whether the role has changed. */
+  onState({ place, role, zxid, reason }: MemberState, timeMs: number): boolean {
     const member = addressOf(place);
     const term = role === 'leader' ? `the leader of epoch ${epochOf(zxid)}` : `a ${role}`;
     const now = role === null ? '' : term.replace('a observer', 'an observer');
     const before = this.#roles.get(member);
     this.#roles.set(member, now);
-    if (before === undefined || before === now) return;
+    if (before === undefined || before === now) return false;
     const was = before.startsWith('the leader') ? 'The leader stopped' : 'Stopped';
     const text =
       role === null ? `${was} serving: ${reason.replace(member, 'it')}` : `Serves as ${now}`;
     const level = role === null ? 'error' : 'info';
     this.#add([{ timeMs, member, level, text, isReported: false }]);
+    return true;
   }
 
   onReport(member: string, events: readonly NotableEvent[]): void {

@@ -11,7 +11,6 @@ import { Card, Empty, Notes, StatusOf } from '../parts/states.tsx';
 import { PathLink, SessionLabel, Table } from '../parts/table.tsx';
 import { SessionDialog } from './session-dialog.tsx';
 
-const ACTIVITY_MS = 2000;
 const LIST_MS = 5000;
 const ORDERS = { requests: 'Requests', bytes: 'Bytes' };
 const RATES = ['#Requests/s', '#Bytes/s'];
@@ -40,7 +39,7 @@ export function ClientsView() {
 
 function Busiest() {
   const [order, setOrder] = useState<keyof typeof ORDERS>('requests');
-  const reply = useReply('activity', { order }, ACTIVITY_MS);
+  const reply = useReply('activity', { order }, LIST_MS);
   const { clients = [], paths = [], notes } = reply.data ?? {};
   const cells = ({ operation, path, requests, bytes }: BusyRow) => [
     <>
