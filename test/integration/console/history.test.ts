@@ -1,6 +1,7 @@
 /** The console's history against a model: random changes over several logs and snapshots. */
 
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, it } from 'node:test';
@@ -38,7 +39,7 @@ async function changeAtRandom(zk: ZooKeeperClient, servers: string): Promise<str
   await zk.create('/m', '');
   for (let step = 0; step < STEPS; step++) {
     const path = `/m/${prng.below(6)}`;
-    const [before, after] = [values.get(path), `v${step}`];
+    const [before, after] = [values.get(path), `v\u2028${step}`];
     const isDeleted = before !== undefined && prng.below(3) === 0;
     const op = before === undefined ? 'create' : isDeleted ? 'delete' : 'setData';
     await zk
@@ -77,14 +78,17 @@ async function readAll(visitor: Visitor) {
   }
 }
 
+const SUPER_DIGEST = `super:${createHash('sha1').update('super:pw').digest('base64')}`;
+
+/** `use` gets an anonymous visitor, and a function that signs in as the super user. */
 async function withConsole(
   place: string,
   servers: string,
-  use: (visitor: Visitor) => Promise<void>,
+  use: (visitor: Visitor, asSuper: () => Promise<Visitor>) => Promise<void>,
 ) {
   const running = await ConsoleProcess.start(['--allow-edits', `--history=${place}`, servers]);
   try {
-    await use(await running.visitor());
+    await use(await running.visitor(), () => running.visitor('super', 'pw'));
   } finally {
     await running.stop();
   }
@@ -93,7 +97,14 @@ async function withConsole(
 for (const kind of ['zabra', 'apache-3.9.5'] as const) {
   it(`lists every change in the data directory of ${kind}, and reports a missing log`, async () => {
     await TestEnsemble.run(
-      { kinds: [kind], extra: ['snapCount=80', 'preAllocSize=64'] },
+      {
+        kinds: [kind],
+        extra: [
+          'snapCount=80',
+          'preAllocSize=64',
+          `DigestAuthenticationProvider.superDigest=${SUPER_DIGEST}`,
+        ],
+      },
       async (ensemble) => {
         await ensemble.start();
         const servers = ensemble.connectString;
@@ -130,7 +141,12 @@ for (const kind of ['zabra', 'apache-3.9.5'] as const) {
         const zxids = logs.map((name) => Number.parseInt(name.slice(4), 16)).sort((a, b) => a - b);
         const lost = (zxids[1] ?? 0).toString(16);
         rmSync(join(copy, `log.${lost}`));
-        await withConsole(copy, servers, async (visitor) => {
+        await withConsole(copy, servers, async (anonymous, asSuper) => {
+          const visitor = await asSuper();
+          // The znodes that were deleted during the gap had an unknown last ACL.
+          assert.ok(
+            (await readAll(anonymous)).texts.length < (await readAll(visitor)).texts.length,
+          );
           const { texts, notes } = await readAll(visitor);
           assert.match(notes, /The history has a gap/);
           assert.ok(texts.length < expected.length && texts.includes('deleted /m/e mine -'));

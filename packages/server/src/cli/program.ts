@@ -220,8 +220,8 @@ function addRepairs(program: Command): void {
     .option('--backup <directory>', 'Copy the data files to this directory before recovery')
     .option(
       '--kept <directory>',
-      'Export the old data of this server to this directory instead of recovering. The server ' +
-        'keeps that data when a leader overwrites it',
+      'Do not recover. A server saves a copy of its data before a leader replaces that data; ' +
+        'export the copy to this directory',
     )
     .option(
       '--yes <confirmation>',

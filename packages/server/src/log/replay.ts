@@ -1,8 +1,8 @@
 /**
  * Replay: passes the logged transactions after a given zxid to a consumer (the sink). It also
  * decides how to handle damaged log files (storage-and-config.md 8.1 and 8.4, ADR 8). The delivered
- * history has no gap (`continuity`). Apache continues past some gaps and doubtful ends of files.
- * Replay fails in those cases, because a wrong guess loses transactions.
+ * history never has a gap (see `continuity.ts`). Apache continues past some gaps, and past damage
+ * that may be the end of a file. Zabra fails there, because a wrong guess loses transactions.
  *
  * Damage at the end of the newest log file may come from a torn write, which is a write that a
  * crash interrupted. The file `zabra.watermark` records the last synced zxid. If that file is

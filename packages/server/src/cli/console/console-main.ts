@@ -1,9 +1,7 @@
 /** `zabra console`: serves the web console for an ensemble until it is interrupted. */
 
-import os from 'node:os';
 import process from 'node:process';
 import type { Command } from 'commander';
-import { orElse } from '../../config/attempt.ts';
 import { startConsole } from '../../console/console-server.ts';
 import { ADMIN_PORT_DEFAULT } from '../status/status-main.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
@@ -18,7 +16,7 @@ export function consoleCommand(): Command {
   )
     .exitOverride(exitAfterUsage)
     .argument('[servers]', 'One or more members, as host:port,host:port', '127.0.0.1:2181')
-    .option('--allow-edits', 'Let visitors change the znodes that their ACLs allow')
+    .option('--allow-edits', 'Let visitors edit znodes, subject to the ACL of each znode')
     .option(
       '--history <location>',
       'Scheduled backup, data directory or zoo.cfg to read changes from',
@@ -37,7 +35,7 @@ export function consoleCommand(): Command {
       'Address to listen on; port 0 is any free port',
       '127.0.0.1:2180',
     )
-    .option('--url <url>', 'Address that visitors open, if it is not a loopback address')
+    .option('--url <url>', 'Public URL of the console, if visitors connect from other machines')
     .option('--tls-cert <file>', 'Serve HTTPS with this PEM certificate chain')
     .option('--tls-key <file>', 'PEM private key of --tls-cert')
     .option('--behind-proxy', 'Allow plain HTTP on any address, for a proxy that provides TLS')
@@ -59,8 +57,6 @@ export function consoleCommand(): Command {
 
 async function run(servers: string, flags: ConsoleFlags): Promise<void> {
   const options = consoleOptions(servers, flags);
-  // Servers and their clients on the same machine come first.
-  orElse(undefined, () => os.setPriority(os.constants.priority.PRIORITY_BELOW_NORMAL));
   const running = await startConsole(options).catch((error: NodeJS.ErrnoException) => {
     if (error.syscall !== 'listen' && error.syscall !== 'getaddrinfo') throw error;
     process.exitCode = EXIT_FAILED;

@@ -42,7 +42,7 @@ export function sparingCopies(
     // An interrupted copy leaves a protected znode empty until its children are there.
     if (aclKey(znode.acl) !== OPEN_KEY && (isEmpty(copied) || isSameData)) return znode;
     const remedy = 'Both znodes are kept. Delete one of them, and run the command again';
-    const reason = `it was created during the move, and "${at}" has different data`;
+    const reason = `it was created during the move, and its destination "${at}" has other data`;
     throw new Error(`Cannot move "${path}": ${reason}. ${remedy}`);
   };
   const read: typeof tree.read = async (paths) =>
@@ -94,7 +94,8 @@ export function refuseErasing(
   const isTemporary = (isBlank && from.data === null && isCreated) || isBeingFilled;
   const losesAcl = isTemporary && isOtherAcl(from.acl, to.acl) && aclKey(to.acl) !== OPEN_KEY;
   if (!losesAcl && !(isBlank && (to.data?.length ?? 0) > 0)) return;
-  const reason = losesAcl ? 'a temporary ACL would replace its ACL' : 'its data would be erased';
-  const remedy = 'The source may be an unfinished copy. To overwrite, run "zabra tree cp" first';
+  const harm = losesAcl ? 'replace the ACL there with a temporary ACL' : 'erase the data there';
+  const reason = `the source looks like an unfinished copy, and moving it would ${harm}`;
+  const remedy = 'To overwrite anyway, run "zabra tree cp" with the same paths, and then move';
   throw new Error(`Cannot move to "${path}": ${reason}. ${remedy}`);
 }

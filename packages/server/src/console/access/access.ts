@@ -69,7 +69,11 @@ export class Access {
     const entries = acl.filter(({ perms }) => (perms & wanted) !== 0);
     return (
       digestUser !== null &&
-      entries.some(({ scheme, id }) => scheme === 'digest' && id === `${digestUser}:x`) &&
+      // If the visitor matched an entry with ADMIN, its hash would not be hidden.
+      entries.some(
+        ({ scheme, id, perms }) =>
+          scheme === 'digest' && id === `${digestUser}:x` && (perms & Perms.ADMIN) === 0,
+      ) &&
       // A hidden hash shows that READ, and not ADMIN, let the session see the ACL.
       acl.every(({ scheme, id }) => scheme !== 'digest' || id?.endsWith(':x') === true) &&
       !entries.some((entry) => this.#mayAdmitConsole(entry))

@@ -7,6 +7,11 @@ import { validatePath } from '@zabra/protocol';
 import { lineageOf } from '../api/paths.ts';
 import { type Access, hexOf, type Lookup } from './access.ts';
 
+/** Changes whenever a znode is recreated or its ACL is set. */
+export function aclMark(czxid: string, aversion: number): string {
+  return `${czxid} ${aversion}`;
+}
+
 export class Visibility {
   readonly #access: Access;
   readonly #lookups = new Map<string, Promise<Lookup>>();
@@ -30,20 +35,21 @@ export class Visibility {
 
   /**
    * For a path below one that the visitor named, whose ACLs in the history were already checked.
-   * `czxids` has the znodes that exist at the end of the history. If one of them has been deleted
-   * since, its last ACL is unknown.
+   * `marks` has the znodes that exist at the end of the history. If the `aclMark` of one has
+   * changed since, it may have been unreadable for a while.
    */
   async showsHistoric(
     path: string,
     root: string,
-    czxids: ReadonlyMap<string, string>,
+    marks: ReadonlyMap<string, string>,
   ): Promise<boolean> {
     if (this.#access.grants.isSuper) return true;
     for (const at of lineageOf(path, root)) {
       const found = await this.#look(at);
       if (found === 'forbidden') return false;
-      const czxid = found === 'missing' ? null : hexOf(found.stat.czxid);
-      if (czxids.has(at) && czxids.get(at) !== czxid) return false;
+      const mark =
+        found === 'missing' ? null : aclMark(hexOf(found.stat.czxid), found.stat.aversion);
+      if (marks.has(at) && marks.get(at) !== mark) return false;
     }
     return true;
   }

@@ -5,9 +5,10 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { printable } from '@zabra/protocol';
+import { linesOf } from './lines.ts';
 
 interface Change {
   readonly session: string;
@@ -25,24 +26,27 @@ export async function auditedUsers(
   changes: readonly Change[],
   onUnreadable: (reason: string) => void,
 ): Promise<(string | null)[]> {
-  const users = new Map(changes.map((one) => [`${one.session} ${one.path}`, new Set<string>()]));
+  const users = new Map(changes.map((one) => [keyOf(one), new Set<string>()]));
   const report = ({ message }: Error): void => onUnreadable(`Cannot read an audit log: ${message}`);
   const read = async (file: string): Promise<void> => {
     const stream = fs.createReadStream(file);
     const input = file.endsWith('.gz') ? pipeline(stream, createGunzip(), () => {}) : stream;
-    for await (const line of createInterface({ input, crlfDelay: Infinity })) {
+    for await (const line of linesOf(input)) {
       if (!line.includes('result=success') && !line.includes('result=invoked')) continue;
       const [, session, names = '', ip = '', znode] = AUDITED.exec(messageOf(line)) ?? [];
-      const found = users.get(`${session} ${znode}`);
+      const found = users.get(`${session} ${printable(znode ?? '')}`);
       if (found !== undefined && found.size < USERS_MAX) found.add(userText(names, ip));
     }
   };
   for (const place of changes.length === 0 ? [] : places) {
     for (const file of (await filesOf(place).catch(report)) ?? []) await read(file).catch(report);
   }
-  return changes.map(
-    (one) => [...(users.get(`${one.session} ${one.path}`) ?? [])].join(' or ') || null,
-  );
+  return changes.map((one) => [...(users.get(keyOf(one)) ?? [])].join(' or ') || null);
+}
+
+/** Zabra and Apache 3.10 escape paths in audit lines. */
+function keyOf(change: Change): string {
+  return `${change.session} ${printable(change.path)}`;
 }
 
 /** The identities of a connection include its address. */

@@ -71,7 +71,7 @@ export class ChangeList implements ReplayObserver {
   }
 
   onBase({ database, lastProcessedZxid }: ReplicatedState): void {
-    if (this.#tree !== null) this.#permissions.onGap(database.tree, lastProcessedZxid);
+    if (this.#tree !== null) this.#permissions.onGap(this.#tree, database.tree, lastProcessedZxid);
     this.#tree = database.tree;
   }
 

@@ -32,6 +32,8 @@ export interface ChangePage {
 }
 
 const TXNS_PER_REPORT = 10_000;
+/** A server on the same machine comes first, but a busy machine must not starve the query. */
+const NICENESS = 5;
 const NOTES_MAX = 10;
 
 /** The replay does not return to the event loop, so progress is written synchronously. */
@@ -80,7 +82,7 @@ function replay(place: string, observer: ReplayObserver): Promise<void> {
 }
 
 async function main(): Promise<void> {
-  os.setPriority(os.constants.priority.PRIORITY_LOW);
+  if (os.getPriority() < NICENESS) os.setPriority(NICENESS);
   let line: ReplyLine<unknown>;
   try {
     line = { result: await answer(JSON.parse(fs.readFileSync(0, 'utf8'))) };

@@ -2,7 +2,6 @@
 
 import { spawn } from 'node:child_process';
 import process from 'node:process';
-import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { ZXID_MAX, zxidFromHex } from '@zabra/protocol';
 import type { Access } from '../access/access.ts';
@@ -13,6 +12,7 @@ import type { Api, HistoryPage, ReplyLine, SessionName } from '../api/shapes.ts'
 import { importSubtree } from '../znodes/transfer.ts';
 import type { Cursor } from './change-list.ts';
 import type { ChangePage, HistoryQuestion, HistorySource } from './history-process.ts';
+import { linesOf } from './lines.ts';
 import type { Survivors } from './past-permissions.ts';
 import type { PastExport } from './past-subtree.ts';
 
@@ -21,8 +21,8 @@ const ANSWER_MS_MAX = 10 * 60_000;
 const CHECKS_AT_ONCE = 100;
 const SESSIONS_MAX = 10_000;
 const OUTDATED =
-  'Some znodes were protected or deleted after the end of the history. Only a super user can see ' +
-  'them before the history has caught up';
+  'Some znodes were deleted, or their ACL was changed, after the end of the history. Only a super ' +
+  'user can see them before the history has caught up';
 
 export class History {
   readonly #source: HistorySource;
@@ -96,8 +96,8 @@ export class History {
 }
 
 function checkerOf(access: Access, root: string, survivors: Survivors) {
-  const [visibility, czxids] = [new Visibility(access), new Map(survivors)];
-  return (path: string): Promise<boolean> => visibility.showsHistoric(path, root, czxids);
+  const [visibility, marks] = [new Visibility(access), new Map(survivors)];
+  return (path: string): Promise<boolean> => visibility.showsHistoric(path, root, marks);
 }
 
 async function askProcess<Answer>(question: HistoryQuestion, job: Job): Promise<Answer> {
@@ -112,7 +112,7 @@ async function askProcess<Answer>(question: HistoryQuestion, job: Job): Promise<
   child.on('error', () => {});
   child.stdin.on('error', () => {}).end(JSON.stringify(question));
   try {
-    for await (const text of createInterface({ input: child.stdout })) {
+    for await (const text of linesOf(child.stdout)) {
       const line = JSON.parse(text) as ReplyLine<Answer>;
       if ('result' in line) return line.result;
       if ('error' in line) throw new Refusal(line.kind, line.error);

@@ -7,20 +7,21 @@ import { Perms } from '@zabra/client';
 import { hex } from '../../offline/archive/manifest.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
 import { type Grants, isGranted } from '../access/grants.ts';
+import { aclMark } from '../access/visibility.ts';
 import { lineageOf } from '../api/paths.ts';
 
-/** The znodes that exist at the end of the history, with the zxid of their creation. */
-export type Survivors = readonly (readonly [path: string, czxid: string])[];
+/** The znodes that exist at the end of the history, with their `aclMark`. */
+export type Survivors = readonly (readonly [path: string, mark: string])[];
+
+function markOf({ nodes }: DataTree, ref: number): string {
+  return aclMark(hex(nodes.czxid(ref)), nodes.aversion(ref));
+}
 
 /** Covers the paths and their ancestors up to `root`. */
-export function survivorsOf(
-  { nodes }: DataTree,
-  paths: readonly string[],
-  root: string,
-): Survivors {
+export function survivorsOf(tree: DataTree, paths: readonly string[], root: string): Survivors {
   return [...new Set(paths.flatMap((path) => [...lineageOf(path, root)]))].flatMap((path) => {
-    const ref = nodes.find(path);
-    return ref === 0 ? [] : [[path, hex(nodes.czxid(ref))] as const];
+    const ref = tree.nodes.find(path);
+    return ref === 0 ? [] : [[path, markOf(tree, ref)] as const];
   });
 }
 
@@ -48,13 +49,19 @@ export class PastPermissions {
     if (!this.#permits(tree, tree.nodes.find(path))) this.#protectedAt.set(path, zxid);
   }
 
-  /** ACLs may have changed in a part of the history that is missing. */
-  onGap(tree: DataTree, zxid: number): void {
-    const { nodes } = tree;
-    const root = nodes.find(this.#root);
-    if (root === 0) return;
-    nodes.forEachInSubtree(root, (ref) => {
-      if (!this.#permits(tree, ref)) this.#protectedAt.set(nodes.path(ref) || '/', zxid);
+  /**
+   * The history continues with another tree. If a znode was deleted or its ACL was changed in
+   * between, it may have been unreadable for a while.
+   */
+  onGap(before: DataTree, after: DataTree, zxid: number): void {
+    const root = before.nodes.find(this.#root);
+    if (root === 0 || this.#grants.isSuper) return;
+    before.nodes.forEachInSubtree(root, (ref) => {
+      const path = before.nodes.path(ref) || '/';
+      const later = after.nodes.find(path);
+      if (later === 0 || markOf(after, later) !== markOf(before, ref)) {
+        this.#protectedAt.set(path, zxid);
+      }
     });
   }
 

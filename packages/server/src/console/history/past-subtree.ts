@@ -64,7 +64,9 @@ export class PastSubtree implements ReplayObserver {
   }
 
   onBase(state: ReplicatedState): void {
-    if (this.#state !== null) this.#permissions.onGap(state.database.tree, state.lastProcessedZxid);
+    const before = this.#state?.database.tree;
+    if (before !== undefined)
+      this.#permissions.onGap(before, state.database.tree, state.lastProcessedZxid);
     this.#state = state;
     this.#resumedMs = null;
     this.#isRootOlder = state.database.tree.nodes.find(this.#query.root) !== 0;

@@ -53,7 +53,9 @@ export function stretchesOf(place: string): readonly Stretch[] {
 
 export async function replayHistory(place: string, observer: ReplayObserver): Promise<void> {
   let reached = ZXID_NONE;
-  for (const stretch of stretchesOf(place)) {
+  const stretches = stretchesOf(place);
+  if (stretches.length === 0) throw new Error(`Cannot read "${place}": nothing is recorded yet`);
+  for (const stretch of stretches) {
     const reader = new FileReader(stretch.directories);
     try {
       reached = await replayStretch(reader, stretch, reached, observer);

@@ -32,7 +32,8 @@ export function loadSaved(
   if (snapshots.length === 0) throw new Error(`Cannot read "${place}": it has no snapshot`);
   if (chosen === undefined) {
     const held = snapshots.map(({ heldZxid }) => hex(heldZxid)).join(', ');
-    throw new Error(`Cannot reach that point in "${place}": without a log it holds only ${held}`);
+    const reason = `it has no transaction log, only snapshots at the zxids ${held}`;
+    throw new Error(`Cannot reach that point in "${place}": ${reason}`);
   }
   if (chosen.fault !== null) {
     throw new Error(`Cannot use "${place}": ${chosen.fault}. To use another snapshot, name it`);

@@ -155,7 +155,7 @@ export class Headroom {
     this.#costMax = costMax;
     if ((refusals & Demand.BULKY) === 0) this.#failingWrites.largeBytes = 0;
     if (wasRefusing === (refusals !== 0)) return;
-    const refusing = `Refusing writes that grow the data with OPERATIONTIMEOUT: ${who}`;
+    const refusing = `Refusing writes that grow the data: ${who}. They fail with OPERATIONTIMEOUT`;
     if (wasRefusing) this.#log('info', 'Headroom', 'Accepting all writes again');
     else this.#log('error', 'Headroom', `${refusing}. Reads, deletes and sessions continue`);
   }

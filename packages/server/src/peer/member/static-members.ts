@@ -1,7 +1,7 @@
 /**
- * Remembers which members run without reconfiguration. Their member list has version 0, and as
- * leaders they refuse any learner with a higher version. A member can have one from an earlier time
- * with reconfiguration, for example after a rollback to Bitnami's chart.
+ * Remembers which members run with reconfiguration disabled. Their member list has version 0, so as
+ * leaders they refuse any learner whose list has a higher version. A learner has a higher version
+ * if it once ran with reconfiguration, for example before a rollback to Bitnami's chart.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
