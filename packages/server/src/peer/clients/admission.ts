@@ -13,6 +13,7 @@ import { QUEUE_BYTES_MAX_DEFAULT } from '../../zab/zab-host.ts';
 import type { ThrottleConfig } from '../api/throttle-config.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection, PendingRequest } from './client-connection.ts';
+import { HeldInput } from './held-input.ts';
 import { LARGE_FRAME_BYTES, LargeInput } from './large-input.ts';
 import { PIPELINE_LENGTH, PIPELINE_MS, WriteWindow } from './write-window.ts';
 
@@ -24,6 +25,8 @@ const READ_BYTES_MAX = 64 * 1024;
  */
 const ORDERED_BYTES_MAX = (QUEUE_BYTES_MAX_DEFAULT / 4) * 3;
 const FEW_WRITES_BYTES = 4096;
+/** At this multiple of the buffer limit, connections that send more than a little are closed. */
+const FLOOD_FACTOR = 3;
 /** Reads that may visit many znodes. */
 const SCANS: ReadonlySet<number> = new Set([
   OpCode.getChildren,
@@ -40,6 +43,7 @@ const QUEUED_SCANS_MAX = 32;
 const isScan = ({ kind, opcode }: PendingRequest): boolean => kind !== 'order' && SCANS.has(opcode);
 
 export class Admission {
+  readonly heldInput = new HeldInput();
   readonly #server: ServerContext;
   readonly #config: ThrottleConfig;
   /** Requests above this size count as large. */
@@ -107,6 +111,22 @@ export class Admission {
     return this.#largeBytes + frameBytes <= this.#config.largeRequestBytesMax;
   }
 
+  /**
+   * Closes the connection, and returns true, if there is no memory for input of this size. A
+   * connection is paused only after a read, so thousands of them can exceed the buffer limit.
+   */
+  shed(connection: ClientConnection, inputBytes: number): boolean {
+    if (inputBytes <= FEW_WRITES_BYTES) return false;
+    const { headroom, config, stats } = this.#server;
+    const bytesMax = FLOOD_FACTOR * headroom.memory.bufferBytesMax + config.juteMaxBufferBytes;
+    if (!this.heldInput.exceeds(bytesMax - this.#queuedBytes)) return false;
+    stats.largeRequestsRejected++;
+    const why = 'too many requests are waiting, and memory is short (see zabra.memoryLimit)';
+    this.#server.log('warn', 'NIOServerCnxn', `Closing ${connection.address}: ${why}`);
+    connection.closeNow();
+    return true;
+  }
+
   /** Adds the request to its connection's queue and, if it is held, to the global queue. */
   enqueue(pending: PendingRequest): void {
     const { connection, frameBytes } = pending;
@@ -151,6 +171,7 @@ export class Admission {
     const { stats } = this.#server;
     const { dropsStale, isStaleWhenClosed } = this.#config;
     this.#input.forget(connection);
+    this.heldInput.forget(connection);
     for (const pending of connection.queue) {
       this.#onLeft(pending);
       if (pending.kind === 'held') {

@@ -129,6 +129,8 @@ export class Clients implements ConnectionOwner {
     const { reader } = connection;
     connection.heardMs = this.#server.nowMs();
     this.stats.bytesReceived += end - start;
+    // Before the input is copied, because the copies of one turn would not be collected in time.
+    if (this.requests.admission.shed(connection, end - start)) return;
     if (connection.state === 'open') reading.onInput(connection, end - start);
     reader.push(buffer, start, end);
     if (reading.isWaiting(connection)) {
@@ -138,6 +140,8 @@ export class Clients implements ConnectionOwner {
     }
     const isPart = reader.bytesHeld > 0 && !reader.paused;
     if (isPart && !this.requests.admits(connection, reader.bytesHeld)) return;
+    if (reader.bytesHeld > 0 && !connection.destroy)
+      this.requests.admission.heldInput.onHeld(connection);
     if (isPart && connection.state === 'open') this.requests.admission.onPartialFrame(connection);
     reading.boundOutput(connection);
   }
