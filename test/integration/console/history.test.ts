@@ -250,3 +250,26 @@ it('restores deletions beside other writers, open ACLs, and nothing of unknown A
     await zk.close();
   });
 });
+
+it('refuses to restore data into a container, which a server would delete', async () => {
+  await TestEnsemble.run({ kinds: ['zabra'] }, async (ensemble) => {
+    await ensemble.start();
+    const zk = await connect(ensemble.connectString);
+    await zk.create('/job', 'precious');
+    await zk.create('/job/box', '', { container: true });
+    await deleteRecursive(zk, '/job');
+    await zk.create('/job', '', { container: true });
+    await withConsole(
+      join(ensemble.directory, 's1/data'),
+      ensemble.connectString,
+      async (visitor) => {
+        const beforeZxid = (await visitor.history('/job'))[1]?.zxid ?? '';
+        const request = { path: '/job', beforeZxid, deleter: 'all', isDryRun: false };
+        await assert.rejects(visitor.call('restore', request), /now a container/);
+        await zk.delete('/job');
+        assert.equal((await visitor.call('restore', request)).perishableCount, 1);
+        assert.equal(await getText(zk, '/job'), 'precious');
+      },
+    );
+  });
+});

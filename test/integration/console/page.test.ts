@@ -128,8 +128,12 @@ it('saves the first of two conflicting edits, and keeps the second as a draft', 
   const [first, second] = pages;
   await press(first, 'Save');
   await card(second, 'Data').locator('pre').first().getByText('edit 0').waitFor();
-  await press(second, 'Save');
+  await second.getByRole('button', { name: 'Save' }).focus();
+  await second.keyboard.down('Enter');
   await second.getByText('Your edit was not saved').waitFor();
+  // The key repeats.
+  await second.keyboard.down('Enter');
+  await second.keyboard.up('Enter');
   assert.deepEqual(await second.locator('ins').allTextContents(), ['+edit 0', '+edit 1']);
   await assertAccessible(second);
   await zk.sync();

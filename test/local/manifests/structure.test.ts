@@ -7,6 +7,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type * as prometheus from '@kubernetes-models/prometheus-operator/monitoring.coreos.com/v1';
 import type { ICronJob } from 'kubernetes-models/batch/v1';
+import type { IDeployment } from 'kubernetes-models/apps/v1';
 import type { INetworkPolicy } from 'kubernetes-models/networking.k8s.io/v1';
 import { type Labels, ManifestSet, podLabels, podsOf, selects, serverOf } from './manifest-set.ts';
 import { goldenFile, RENDERINGS, TUTORIAL } from './renderings.ts';
@@ -35,7 +36,11 @@ for (const [name, file] of [['tutorial', TUTORIAL] as const, ...NAMED]) {
 }
 
 function checkSelectors(manifests: ManifestSet): void {
-  const pods = manifests.statefulSets.map(podLabels);
+  const deployments = manifests.all<IDeployment>('Deployment');
+  const pods = [
+    ...manifests.statefulSets.map(podLabels),
+    ...deployments.map(({ spec }) => spec?.template.metadata?.labels ?? {}),
+  ];
   const meets = (selector: Labels | undefined): boolean =>
     pods.some((labels) => selects(selector ?? {}, labels));
   for (const set of manifests.statefulSets) {

@@ -220,8 +220,8 @@ function addRepairs(program: Command): void {
     .option('--backup <directory>', 'Copy the data files to this directory before recovery')
     .option(
       '--kept <directory>',
-      'Do not recover. A server saves a copy of its data before a leader replaces that data; ' +
-        'export the copy to this directory',
+      'Instead of recovering, export to this directory the data that this server set aside when ' +
+        'a leader replaced it',
     )
     .option(
       '--yes <confirmation>',

@@ -79,7 +79,7 @@ export class Retention {
 
   /** Registers a reader, whose epoch must be the current one, and starts a new epoch. */
   admit(reader: RetainedReader): void {
-    assert(this.#epoch < EPOCH_MAX, 'Cannot open a reader: the epoch counter is exhausted');
+    assert(this.#epoch < EPOCH_MAX, 'Cannot open a reader: too many have been opened');
     assert(reader.epoch === this.#epoch, `Reader epoch ${reader.epoch} is not the current epoch`);
     this.#readers.push(reader);
     this.#retiredBefore.push(this.#retiredBytes);

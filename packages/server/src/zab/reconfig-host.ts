@@ -5,9 +5,9 @@
  * configurations. The rules are:
  *
  * - `ZabHost.verifiers` and `ensemble` reflect a change immediately.
- * - Elections require that a member never forgets a reconfiguration that it has acknowledged. After
- * `onProposed`, `onNewLeader` or `onEpoch`, the server therefore delays calls to `onStored` and
- * `onSynced`. The delay ends when the new configuration is on disk.
+ * - A member must never forget a reconfiguration that it has acknowledged, because elections depend
+ * on it. When `onProposed`, `onNewLeader` or `onEpoch` brings a new configuration, the server
+ * writes it to disk before it calls `onStored` or `onSynced`, which send the acknowledgements.
  * - A method returns a string if the new configuration changes this server's role or its leader.
  * The server must then stop leading or following. The string describes the reason.
  */

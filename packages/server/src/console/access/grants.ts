@@ -33,15 +33,14 @@ export function isGranted({ isSuper, ids }: Grants, acl: readonly Acl[], wanted:
   );
 }
 
-/** Like the servers, hides password hashes from a visitor who may not change the ACL. */
-export function visibleAcl(grants: Grants, acl: readonly Acl[]): readonly Acl[] {
-  if (isGranted(grants, acl, Perms.ADMIN)) return acl;
+export function withoutHashes(acl: readonly Acl[]): readonly Acl[] {
   return acl.map((entry) => {
     if (entry.scheme !== 'digest') return entry;
     return { ...entry, id: `${entry.id?.split(':', 1)[0]}:x` };
   });
 }
 
+/** Like the servers, hides password hashes from a visitor who may not change the ACL. */
 export function aclWords(grants: Grants, acl: readonly Acl[]): string[] {
-  return visibleAcl(grants, acl).map(aclWord);
+  return (isGranted(grants, acl, Perms.ADMIN) ? acl : withoutHashes(acl)).map(aclWord);
 }

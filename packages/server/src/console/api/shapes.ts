@@ -262,7 +262,11 @@ export interface Api {
    */
   restore: [
     At<Copying & { readonly beforeZxid: string; readonly deleter: string }>,
-    CopyResult & { readonly otherCount: number; readonly mayBeIncomplete: boolean },
+    CopyResult & {
+      readonly otherCount: number;
+      readonly mayBeIncomplete: boolean;
+      readonly perishableCount: number;
+    },
   ];
 }
 

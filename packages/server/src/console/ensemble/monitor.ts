@@ -21,7 +21,7 @@ const POLLS_PER_FULL = 5;
 const DISCOVERY_MS = 60_000;
 const FIRST_DISCOVERY_MS = 5000;
 const SAMPLES_MAX = 150;
-const NO_CAUSES = 'The timeline has no causes for';
+const NO_CAUSES = 'Cannot show the causes of elections on';
 
 export class Monitor {
   readonly tls: ConnectionOptions | null;

@@ -1,6 +1,6 @@
 /**
- * Looks up in audit logs who made a change. Audit lines have no zxid, so a change is matched by its
- * session and its path. The logs may be in any layout that keeps the message, or in JSON.
+ * Finds out who made a change by searching audit logs. Audit lines have no zxid, so they are
+ * matched by session and path. A log may be JSON, or any text that includes the line unchanged.
  */
 
 import fs from 'node:fs';

@@ -4,10 +4,11 @@ import type { Acl } from '@zabra/client';
 import { hex } from '../../offline/archive/manifest.ts';
 import type { ReplayObserver } from '../../offline/backup/log-replay.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
+import { aclWord } from '../../subtree/acl-text.ts';
 import { storedData } from '../../subtree/stored-tree.ts';
 import { kindOf as znodeKindOf } from '../../subtree/znode.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
-import { aclWords, type Grants } from '../access/grants.ts';
+import { type Grants, withoutHashes } from '../access/grants.ts';
 import { isWithin } from '../api/paths.ts';
 import type { HistoricZnode, HistoryRow } from '../api/shapes.ts';
 import { valueOf } from '../znodes/values.ts';
@@ -150,9 +151,11 @@ export class ChangeList implements ReplayObserver {
     const shown = (version: Version | null): HistoricZnode | null => {
       if (version === null) return null;
       const value = version.data === undefined ? null : valueOf(version.data);
+      // A hash that was visible then may be hidden now.
+      const acl = grants.isSuper ? version.acl : withoutHashes(version.acl);
       // A compressed value may be short only as it is stored.
       const isShort = isOne || (value?.text.length ?? 0) <= 2 * LISTED_BYTES_MAX;
-      return { value: isShort ? value : null, acl: aclWords(grants, version.acl) };
+      return { value: isShort ? value : null, acl: acl.map(aclWord) };
     };
     const cursor = cursorText({ zxid, index });
     return { ...facts, cursor, zxid: hex(zxid), before: shown(before), after: shown(after) };

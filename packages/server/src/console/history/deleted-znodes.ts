@@ -38,7 +38,7 @@ export class DeletedZnodes {
     this.#lastOfAnyMs = timeMs;
     if (timeMs - this.#lastMs > PAUSE_MS_MAX) this.#forget();
     if (isOwn) this.#lastMs = timeMs;
-    else if (!this.#needed.has(path)) {
+    else if (!this.#needed.has(path) || this.byPath.has(path)) {
       this.otherCount++;
       return;
     }

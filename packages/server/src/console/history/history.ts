@@ -21,8 +21,8 @@ const ANSWER_MS_MAX = 10 * 60_000;
 const CHECKS_AT_ONCE = 100;
 const SESSIONS_MAX = 10_000;
 const OUTDATED =
-  'Some znodes were deleted, or their ACL was changed, after the end of the history. Only a super ' +
-  'user can see them before the history has caught up';
+  'Some znodes were deleted, or their ACL was changed, after the end of the history. Only a ' +
+  'super user can see them before the history has caught up';
 
 export class History {
   readonly #source: HistorySource;
@@ -58,13 +58,18 @@ export class History {
     const beforeZxid = parseCursor(`${wish.beforeZxid}.0`).zxid;
     const deleter = this.#deleterOf(wish.deleter);
     const query = { root: path, grants: access.grants, beforeZxid, deleter };
-    const { yaml, survivors, ...facts } = await this.#ask<PastExport>(query, job);
+    const { yaml, survivors, endangered, ...facts } = await this.#ask<PastExport>(query, job);
     const isShown = checkerOf(access, path, survivors);
     for (let at = 0; at < survivors.length; at += CHECKS_AT_ONCE) {
       const checks = survivors.slice(at, at + CHECKS_AT_ONCE).map(([one]) => isShown(one));
       if ((await Promise.all(checks)).includes(false)) {
         throw new Refusal('forbidden', `Cannot restore "${path}". ${OUTDATED}`);
       }
+    }
+    for (const one of endangered) {
+      if ((await access.look(one)) === 'missing') continue;
+      const reason = 'it is now a container or has a TTL, so a server would delete it again';
+      throw new Refusal('conflict', `Cannot restore "${one}": ${reason}. Delete it first`);
     }
     const file = Buffer.from(yaml);
     const copied = await importSubtree(access, { path, file, isDryRun, opensAcls: true }, job);

@@ -19,6 +19,7 @@ import { TRANSFER_COUNT_MAX, tooLarge } from '../znodes/visitor-tree.ts';
 import { DeletedZnodes } from './deleted-znodes.ts';
 import { PAUSE_MS_MAX } from './deletion-counts.ts';
 import { PastPermissions, type Survivors, survivorsOf } from './past-permissions.ts';
+import { Perishables } from './perishables.ts';
 import { factsOf, type TxnFacts } from './txn-paths.ts';
 
 export interface SubtreeQuery {
@@ -39,6 +40,9 @@ export interface PastExport {
   readonly otherCount: number;
   /** The deletion may have begun before the log does. */
   readonly mayBeIncomplete: boolean;
+  /** See `Perishables`. */
+  readonly perishableCount: number;
+  readonly endangered: readonly string[];
 }
 
 export class PastSubtree implements ReplayObserver {
@@ -46,6 +50,7 @@ export class PastSubtree implements ReplayObserver {
   readonly #job: Job;
   readonly #permissions: PastPermissions;
   readonly #deleted: DeletedZnodes;
+  readonly #perishables = new Perishables();
   /** The exported paths, and the zxid from which each must have stayed readable. */
   readonly #paths = new Map<string, number>();
   #state: ReplicatedState | null = null;
@@ -104,7 +109,14 @@ export class PastSubtree implements ReplayObserver {
     const { tree } = (this.#state as ReplicatedState).database;
     const survivors = survivorsOf(tree, [...this.#paths.keys()], root);
     const { otherCount } = this.#deleted;
-    return { yaml: this.#yaml, survivors, otherCount, mayBeIncomplete: this.#mayBeIncomplete };
+    return {
+      yaml: this.#yaml,
+      survivors,
+      otherCount,
+      mayBeIncomplete: this.#mayBeIncomplete,
+      perishableCount: this.#perishables.count,
+      endangered: this.#perishables.endangeredIn(tree),
+    };
   }
 
   #collect(tree: DataTree, facts: TxnFacts, zxid: number, apply: () => void): void {
@@ -160,7 +172,9 @@ export class PastSubtree implements ReplayObserver {
   async #export(tree: TreeSource): Promise<void> {
     const fault = digestFault(this.#state as ReplicatedState);
     if (fault !== null) this.#refuse(fault);
-    this.#yaml = await yamlOf({ tree, root: this.#query.root }, this.#job);
+    const subtree = { tree, root: this.#query.root };
+    this.#yaml = await yamlOf(subtree, this.#job);
+    await this.#perishables.survey(subtree);
   }
 
   #refuse(reason: string): never {

@@ -52,6 +52,12 @@ export function RestoreDialog(props: RestoreProps) {
           </button>
         </Notice>
       )}
+      {plan !== null && plan.perishableCount > 0 && (
+        <Notice tone="warn">
+          Containers and znodes with a TTL ({plan.perishableCount} here) come back as such. A server
+          deletes them again when they have no children.
+        </Notice>
+      )}
       {plan?.mayBeIncomplete && (
         <Notice tone="warn">
           The log begins less than a minute before this deletion. Anything deleted earlier is

@@ -64,6 +64,11 @@ function Plan({ plan: { createdCount, changedCount, sameCount, examples } }: { p
         <b>{countText(changedCount)}</b> and leaves {countText(sameCount)} unchanged. Nothing is
         deleted.
       </p>
+      {changedCount > 0 && (
+        <small>
+          An existing container or znode with a TTL keeps its kind, so a server may delete it later.
+        </small>
+      )}
       {examples.length > 0 && (
         <pre class="value" role="group" aria-label="First changes" tabIndex={0}>
           {examples.join('\n')}

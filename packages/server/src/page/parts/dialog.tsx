@@ -28,6 +28,9 @@ export function Dialog(props: DialogProps) {
     return () => element?.close();
   }, []);
   const onKeyDown = (event: KeyboardEvent): void => {
+    // A held key must not confirm the next step, such as the overwriting of another's change.
+    if (event.repeat && event.target instanceof HTMLButtonElement && event.key !== 'Tab')
+      event.preventDefault();
     if (event.key === 'Escape' && (isBusy || props.isDirty)) event.preventDefault();
   };
   const onSubmit = (event: Event): void => {

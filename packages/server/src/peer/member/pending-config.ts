@@ -2,17 +2,15 @@
  * Lets an election finish when the previous leader failed before it committed a reconfiguration.
  * The best candidate may be a server that only the uncommitted configuration lists as a voter.
  * Members that never received that configuration would ignore the candidate forever. Votes
- * therefore carry the uncommitted configuration, by these rules:
+ * therefore carry the uncommitted (pending) configuration:
  *
- * - A member that has the configuration in its log attaches the configuration to its votes. The
- * member does so only while it can contact a quorum of that configuration.
- * - If the receiver's log is older than the sender's log, the receiver uses the configuration for
- * this election. The receiver drops the configuration when the votes of other members no longer
- * include it.
- * - A receiver that knows the configuration only from votes never leads under that configuration.
- * It also never passes the configuration on.
- * - If such a receiver cannot join the elected leader, it ignores the configuration in the next
- * election. The reason is that the configuration may have added an unreachable server.
+ * - A member with the pending configuration in its log attaches it to its votes, as long as it can
+ *   reach a quorum of that configuration.
+ * - A member that receives such a vote, and whose log is older than the sender's, borrows the
+ *   pending configuration for this election. It drops it once no other member's vote carries it.
+ * - A member never leads under a borrowed configuration, and never passes it on.
+ * - If a member has borrowed a configuration and then cannot join the elected leader, it does not
+ *   borrow it in the next election, because it may have added an unreachable server.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';

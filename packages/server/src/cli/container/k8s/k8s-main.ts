@@ -72,7 +72,10 @@ function addMembershipCommands(program: Command): void {
     .option('--first-id <id>', 'Server ID of the pod with ordinal 0', count, 1)
     .action(async (flags: LeaveFlags) => (await import('./change-main.ts')).runLeave(flags));
   withChange(withPod(program.command('join').description('Add this pod to the ensemble')))
-    .option('--line <server line>', 'Add the server with the given server.N=… line, not this pod')
+    .option(
+      '--line <server line>',
+      'Instead of this pod, add the server that this server.N=… line describes',
+    )
     .action(async (flags: JoinFlags) => (await import('./change-main.ts')).runJoin(flags));
   const scaling = program
     .command('scale')
