@@ -139,7 +139,7 @@ function addServers(program: Command): void {
       await (await import('./ensemble/ensemble-main.ts')).runEnsemble(options);
     });
   withExamples(ensemble, ['zabra ensemble --servers 5 --base-port 12181']);
-  addLazy(program, 'k8s', 'Run a server in a Kubernetes pod, or change the members');
+  addLazy(program, 'k8s', 'Run a server in a Kubernetes pod, or add and remove members');
 }
 
 function addData(program: Command): void {
@@ -189,7 +189,7 @@ function addRepairs(program: Command): void {
   const doctor = program
     .command('doctor')
     .summary('Check a configuration and its data')
-    .description('Check whether Zabra can run a zoo.cfg and its data. Nothing is changed.')
+    .description('Check whether Zabra can run with a zoo.cfg and its data. Nothing is changed.')
     .usage('[--json] [--stopped] [-Dname=value ...] <zoo.cfg>')
     .argument('<arguments...>')
     .option('--json', 'Print JSON')
@@ -220,8 +220,8 @@ function addRepairs(program: Command): void {
     .option('--backup <directory>', 'Copy the data files to this directory before recovery')
     .option(
       '--kept <directory>',
-      'Instead of recovering, export to this directory the data that this server set aside when ' +
-        'a leader replaced it',
+      'Export old data to this directory instead of recovering. A server keeps a copy of its ' +
+        'old data when a leader overwrites client writes on it',
     )
     .option(
       '--yes <confirmation>',

@@ -87,7 +87,7 @@ function describeTotal(total: RunCounts, seedCount: number, tookMs: number): str
       `${total.repairs} repairs)`,
     `  client ops    ${operations} (${perSecond} a second), ${total.watchEvents} watch events`,
     `  sessions      ${total.sessions} (${total.expiredSessions} expired, ` +
-      `${total.upgradedSessions} local ones became global)`,
+      `${total.upgradedSessions} local sessions became global)`,
     `  read-only     ${total.readOnlyReplies} replies`,
     `  transactions  ${total.transactions} (${total.changes} changed the ensemble)`,
   ];

@@ -39,18 +39,18 @@ export interface AcceptedKey extends ConfigKey<unknown> {
 
 const TABLE = `
 ssl.sslProvider | = | - | none | there is one implementation of TLS
-ssl.server.trustStore.location | = | - | warn * | with TLS, it prevents startup
+ssl.server.trustStore.location | = | - | warn * | if TLS is enabled, this key stops startup
 ssl.server.trustStore.password | = | - | none | there is one trust store
 ssl.server.trustStore.passwordPath | = | - | none | there is one trust store
 ssl.server.trustStore.type | = | - | none | there is one trust store
 ssl.allowReverseDnsLookup | = | b | warn true | names are never taken from a reverse lookup
 ssl.handshakeDetectionTimeoutMillis | = | i | none | a silent connection is closed after 10 s
 ssl.context.supplier.class | = | - | refuse * | Java classes cannot be loaded
-ssl.quorum.server.trustStore.location | = | - | warn * | with TLS, it prevents startup
+ssl.quorum.server.trustStore.location | = | - | warn * | if TLS is enabled, this key stops startup
 ssl.quorum.server.trustStore.password | = | - | none | both directions use one trust store
 ssl.quorum.server.trustStore.passwordPath | = | - | none | both directions use one trust store
 ssl.quorum.server.trustStore.type | = | - | none | both directions use one trust store
-ssl.quorum.client.keyStore.location | = | - | warn * | with TLS, it prevents startup
+ssl.quorum.client.keyStore.location | = | - | warn * | if TLS is enabled, this key stops startup
 ssl.quorum.client.keyStore.password | = | - | none | both directions use one key store
 ssl.quorum.client.keyStore.passwordPath | = | - | none | both directions use one key store
 ssl.quorum.client.keyStore.type | = | - | none | both directions use one key store

@@ -45,7 +45,7 @@ const ROWS: readonly (readonly [line: string, sentence: string])[] = [
   ],
   [
     'DigestAuthenticationProvider.superDigest=super:secret',
-    '"DigestAuthenticationProvider.superDigest": expected a name, a colon and the hash of ' +
+    '"DigestAuthenticationProvider.superDigest": expected NAME:HASH, where HASH is the hash of ' +
       'name:password, not the password',
   ],
   ['dataDir="/tmp/zk"', `dataDir is "${HERE}/"/tmp/zk"": ${QUOTES}`],

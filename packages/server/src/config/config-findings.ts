@@ -112,7 +112,7 @@ function placeTrouble(key: string, value: string, raw: string): string | null {
 
 function valueTrouble(key: string, value: string): string | null {
   if (key === SUPER_DIGEST && !/^$|^[^:]+:[\w+/-]{20,}=*$/.test(value)) {
-    return 'expected a name, a colon and the hash of name:password, not the password';
+    return 'expected NAME:HASH, where HASH is the hash of name:password, not the password';
   }
   return TEXTS.has(key) ? textTrouble(value) : null;
 }

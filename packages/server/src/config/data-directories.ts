@@ -78,8 +78,8 @@ export function forgottenLogDirectory({ snap, log }: DataDirectories): string | 
   if (fs.readdirSync(snap).some(showsLog)) return null;
   return (
     `"${snap}" has no transaction log, because the server last ran with a separate dataLogDir. ` +
-    `Set dataLogDir again, or move its files here. If the log is lost, remove "${LOG_MARK}" to ` +
-    'start from the last snapshot'
+    `Set dataLogDir again, or move the log files here. If the log is lost, remove "${LOG_MARK}" ` +
+    'to start from the last snapshot'
   );
 }
 

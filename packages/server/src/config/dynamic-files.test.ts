@@ -159,7 +159,7 @@ describe('a start with reconfigEnabled', () => {
 
   it('is refused with advice if the server is in no list', () => {
     const { message } = refusal({ lines, myid: '9' });
-    assert.match(message, /My id 9 is not in the server list: .* needs its own line there/);
+    assert.match(message, /My id 9 is not in the server list: .* must be listed in its own/);
   });
 
   it('is refused if the configuration cannot be written', () => {

@@ -45,7 +45,7 @@ export function readEnsembleSection(values: ConfigValues): EnsembleSection {
   if (voterCount === 1 && standaloneEnabled) {
     if (members.members.length > 1) {
       throw new ConfigError(
-        'Cannot start observers with one participant while standaloneEnabled is true',
+        'Cannot use observers with only one participant: set standaloneEnabled=false',
       );
     }
     refuseLostMembers(lines);

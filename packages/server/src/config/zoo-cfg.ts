@@ -139,7 +139,7 @@ function checkMember(values: ConfigValues, myid: number | null, isListed: boolea
   if (!isListed) {
     throw new ConfigError(
       `My id ${myid} is not in the server list: correct the myid file or the list. A server ` +
-        'needs its own line there even before a reconfiguration adds it, or after one removes it',
+        'must be listed in its own configuration, even before it is added or after it is removed',
       EXIT_UNEXPECTED,
     );
   }

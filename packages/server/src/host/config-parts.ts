@@ -1,4 +1,4 @@
-/** Reads a zoo.cfg that is either one file or a directory of `*.cfg` parts. */
+/** Reads a zoo.cfg from one file, or by concatenating the `*.cfg` files of a directory. */
 
 import fs from 'node:fs';
 import path from 'node:path';

@@ -13,7 +13,7 @@ export function parseTime(text: string, nowMs: number): number | string {
   const [, date, minute, second = '00', fraction = '', zone] = TIME.exec(text) ?? [];
   if (date === undefined && minute === undefined) return 'it is not a time';
   const zoneMs = zone === undefined ? null : offsetOfZone(zone);
-  if (Number.isNaN(zoneMs)) return 'there is no such offset';
+  if (Number.isNaN(zoneMs)) return 'the UTC offset is invalid';
   const today = new Date(nowMs + (zoneMs ?? localOffsetMs(nowMs))).toISOString().slice(0, 10);
   const ms = fraction.padEnd(3, '0').slice(0, 3);
   const wall = `${date ?? today}T${minute ?? '00:00'}:${second}.${ms}Z`;
@@ -25,8 +25,8 @@ export function parseTime(text: string, nowMs: number): number | string {
   if (zoneMs !== null) return wallMs - zoneMs;
   const offsets = new Set([wallMs - DAY_MS, wallMs + DAY_MS].map(localOffsetMs));
   const [first, other] = [...offsets].filter((offset) => localOffsetMs(wallMs - offset) === offset);
-  if (first === undefined) return 'the local clock skips that time';
-  return other === undefined ? wallMs - first : 'that local time occurs twice; add its offset';
+  if (first === undefined) return 'that local time is skipped by a clock change';
+  return other === undefined ? wallMs - first : 'that local time occurs twice; add a UTC offset';
 }
 
 function offsetOfZone(zone: string): number {

@@ -19,7 +19,7 @@ export function consoleCommand(): Command {
     .option('--allow-edits', 'Let visitors edit znodes, subject to the ACL of each znode')
     .option(
       '--history <location>',
-      'Scheduled backup, data directory or zoo.cfg to read changes from',
+      'Source of the change history: a scheduled backup, a data directory or a zoo.cfg',
     )
     .addOption(
       repeated('--audit-log <location>', 'Audit log, or a directory of them; may be repeated'),
@@ -32,7 +32,7 @@ export function consoleCommand(): Command {
     )
     .option(
       '--listen <host:port>',
-      'Address to listen on; port 0 is any free port',
+      'Address to listen on; port 0 selects a free port',
       '127.0.0.1:2180',
     )
     .option('--url <url>', 'Public URL of the console, if visitors connect from other machines')

@@ -1,4 +1,4 @@
-/** Validates the options of `zabra console`. Plain HTTP on a network needs `--behind-proxy`. */
+/** Validates the options of `zabra console`. Remote access requires TLS or `--behind-proxy`. */
 
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
@@ -43,7 +43,7 @@ export function consoleOptions(servers: string, flags: ConsoleFlags): ConsoleOpt
   const isLocal = isLoopback(name.toLowerCase());
   if (tls === null && !isProxied && (!isLocal || (url !== null && !isLoopback(url.hostname)))) {
     const remedy = 'Add --tls-cert and --tls-key, or --behind-proxy if a proxy provides TLS';
-    refuse(isLocal ? '--url' : '--listen', `passwords would cross the network in clear. ${remedy}`);
+    refuse(isLocal ? '--url' : '--listen', `passwords would be sent unencrypted. ${remedy}`);
   }
   if (!isLocal && url === null && (isEveryHost(host) || port === 0)) {
     refuse('--listen', 'add --url with the address that visitors open');

@@ -91,9 +91,9 @@ function examineMyid(dataDir: string, { members }: EnsembleConfig, findings: Fin
   const listed = members.map(({ sid }) => sid).join(', ');
   const myid = tried(() => readMyid(dataDir));
   if (myid instanceof ConfigError) {
-    findings.add('MYID', `${myid.message}; the list has ${listed}`);
+    findings.add('MYID', `${myid.message}; the server list has ${listed}`);
   } else if (myid === null) {
-    findings.add('MYID', `"${file}" is missing; the list has ${listed}`);
+    findings.add('MYID', `"${file}" is missing; the server list has ${listed}`);
   } else if (!members.some(({ sid }) => sid === myid)) {
     findings.add('MYID', `"${file}" says ${myid}, the server list has ${listed}`);
   }

@@ -52,11 +52,11 @@ export const FINDING_KINDS = {
     'a value is used literally, but looks like shell syntax or a relative path',
     'use an absolute path without quotes, and put comments on separate lines',
   ),
-  'KEYS-WITHOUT-EFFECT': note('some keys are not needed by Zabra', 'nothing; they may stay'),
+  'KEYS-WITHOUT-EFFECT': note('some keys are not needed by Zabra', 'nothing; you can keep them'),
   'CONFIG-WARNING': warning('the server would log this warning at each start', 'see the message'),
   'FLAGS-UNREADABLE': warning(
     'an environment file has a line that only a shell can evaluate',
-    'pass its flags to the doctor on the command line',
+    'pass the flags from that line to zabra doctor as arguments',
   ),
   'FLAGS-FROM-FILE': note(
     'flags were found in an environment file',
@@ -67,7 +67,7 @@ export const FINDING_KINDS = {
     'add them to java.env next to zoo.cfg, or pass them to the new server',
   ),
   'PROPERTY-UNKNOWN': note(
-    'Zabra does not use a system property',
+    'a system property is set that Zabra does not use',
     'nothing, unless you relied on it',
   ),
   'AUTH-PROVIDER': blocker(
@@ -80,7 +80,7 @@ export const FINDING_KINDS = {
   ),
   'TLS-FILES': blocker(
     'keys or certificates cannot be used',
-    'correct the file, or the key that names it',
+    'correct the file, or the setting that names it',
   ),
   'TLS-EXPIRY': warning(
     'a certificate or its CA expires within 30 days',
@@ -92,7 +92,7 @@ export const FINDING_KINDS = {
   ),
   'ADMIN-OPEN': warning(
     'anyone who reaches the AdminServer may use its snapshot and restore commands',
-    'restrict the ACL of the root, or the address of the AdminServer',
+    'restrict the ACL of the root znode, or set admin.serverAddress=127.0.0.1',
   ),
   'TLS-NAMES': warning(
     'the quorum certificate does not name the host in the server line of this member',
@@ -101,7 +101,7 @@ export const FINDING_KINDS = {
   MYID: blocker('myid and the server list do not agree', 'correct myid or the list'),
   'NAME-UNKNOWN': warning(
     'the host name of a member does not resolve on this machine',
-    'correct it; run the doctor where the server runs',
+    'correct the name, or run the doctor on the machine of the server',
   ),
   'DATA-MISSING': warning(
     'there is no data directory yet',
@@ -120,10 +120,10 @@ export const FINDING_KINDS = {
     'check dataDir and dataLogDir',
   ),
   'DATA-NAMES': warning(
-    'copies or leftover files have names that count as logs or snapshots',
-    'move them elsewhere: recovery uses them, and a purge removes them',
+    'copies or leftover files are named like logs or snapshots',
+    'move them elsewhere: recovery would read them, and a purge would delete them',
   ),
-  'DISK-SPACE': warning('little space is left for a snapshot and a log', 'free some space'),
+  'DISK-SPACE': warning('the disk has little space for new snapshots and logs', 'free some space'),
   'SERVER-RUNS': note(
     'a server is running on this directory',
     'stop it before you start another; then run the doctor again with --stopped',
@@ -138,7 +138,7 @@ export const FINDING_KINDS = {
   ),
   'HISTORY-EMPTY': note(
     'there are neither snapshots nor logs',
-    'check dataDir if you expected some',
+    'check dataDir if this server should have data',
   ),
   'HISTORY-REFUSED': blocker(
     'the server will refuse to load these snapshots and logs',
@@ -146,10 +146,10 @@ export const FINDING_KINDS = {
   ),
   'HISTORY-WITHOUT-SNAPSHOT': blocker(
     'there are logs but no snapshot, as after an upgrade from 3.4',
-    'start once with snapshot.trust.empty=true; after the first snapshot remove it again',
+    'start once with snapshot.trust.empty=true; remove that setting after the first snapshot',
   ),
   'HISTORY-INCOMPLETE': blocker(
-    'there is no snapshot, and the logs do not reach back to the beginning',
+    'there is no snapshot, and the logs do not start at the first transaction',
     'copy the data from another member or from a backup',
   ),
   'HISTORY-GAP': blocker(
@@ -158,14 +158,14 @@ export const FINDING_KINDS = {
   ),
   'HISTORY-DIVERGED': blocker(
     "the data differs from the leader's data, and still differs at the end of the log",
-    'compare the members with zabra status; copy the data from a correct one',
+    'compare the members with zabra status; copy the data from a correct member',
   ),
   'HISTORY-UNCHECKED': note(
     'the doctor cannot check whether a log file is missing at the end of an epoch',
     'compare the number of znodes with another member',
   ),
   'FILE-DAMAGED': blocker(
-    'a log, a snapshot, an epoch file or the watermark is damaged',
+    'a log, a snapshot, an epoch file or the file zabra.watermark is damaged',
     'check the disk; move an old log or snapshot away once a newer snapshot is intact',
   ),
   'FILE-UNREAD': warning(
@@ -178,19 +178,19 @@ export const FINDING_KINDS = {
   ),
   'SNAPSHOT-DIGEST': warning(
     'the data in a snapshot does not match its recorded digest',
-    'compare with another member; copy the data from a correct one',
+    'compare the data with another member; copy it from a member whose data is correct',
   ),
   'SNAPSHOTS-COMPRESSED': note(
     'snapshots are compressed',
     'nothing: Zabra reads them, and writes new ones uncompressed',
   ),
   'LOG-TORN': note(
-    'the end of the newest log is torn and will be truncated',
+    'the newest log ends in an incomplete write, which will be truncated',
     'nothing: that write was never acknowledged',
   ),
   'LOG-DIGEST': warning(
     'replayed transactions do not match the digests that their leader recorded',
-    'compare with other members before this one becomes leader; copy the data from a correct one',
+    'compare the members before this one becomes leader; copy the data from a correct member',
   ),
   'LOG-DIGEST-ENDED': note(
     'some digests differ, but later ones match again',
@@ -210,7 +210,7 @@ export const FINDING_KINDS = {
   ),
   'TTL-OFF': blocker(
     'znodes have a TTL, but extendedTypesEnabled is not set',
-    'set extendedTypesEnabled=true, or they are treated as ephemerals and deleted',
+    'set extendedTypesEnabled=true; otherwise these znodes are treated as ephemerals and deleted',
   ),
   'EPHEMERALS-WITHOUT-SESSION': note(
     'some ephemerals belong to no existing session',
@@ -218,11 +218,11 @@ export const FINDING_KINDS = {
   ),
   'ZNODE-LARGE': warning(
     'a znode is larger than jute.maxbuffer',
-    'raise jute.maxbuffer: clients cannot read it',
+    'raise jute.maxbuffer; otherwise clients cannot read the znode',
   ),
   'CHILDREN-MANY': warning(
     'a child list is larger than the output buffer limit of a client',
-    'raise zabra.clientOutputBytesMax: a client that lists them would be disconnected',
+    'raise zabra.clientOutputBytesMax; otherwise a client that lists the children is disconnected',
   ),
   'CHILDREN-NEAR-LIMIT': warning(
     'a child list takes at least 75% of jute.maxbuffer',
@@ -230,15 +230,15 @@ export const FINDING_KINDS = {
   ),
   'SEQUENCE-NEAR-LIMIT': warning(
     'a sequence counter has used at least 75% of its range',
-    'create the znode again, or use another parent: sequential creates fail at the limit',
+    'recreate the parent znode, or use another parent: sequential creates fail at the limit',
   ),
   MEMORY: warning(
     'the tree may not fit into the available memory',
-    'give the server more memory, or a smaller tree',
+    'give the server more memory, or reduce the amount of data',
   ),
   'PORT-TAKEN': warning(
     'a port is in use by a process other than this server',
-    'free it, or choose another',
+    'stop that process, or choose another port',
   ),
   'PORT-REFUSED': blocker(
     'a port cannot be bound',

@@ -30,7 +30,7 @@ describe('zabra ensemble', () => {
   it('serves, restarts a killed leader, keeps epochs between runs, exits on SIGINT', async () => {
     const basePort = await freeBasePort();
     const first = start(basePort);
-    await first.until(/all servers serve/);
+    await first.until(/all servers are serving/);
     await first.until(/bin\/zkCli\.sh -server 127\.0\.0\.1:/);
     await first.until(/kill -9 [0-9]+\n/);
     const other = start(await freeBasePort());
@@ -47,7 +47,7 @@ describe('zabra ensemble', () => {
     await waitForWord(basePort, 'ruok', /ECONNREFUSED/);
 
     const second = start(basePort);
-    await second.until(/all servers serve/);
+    await second.until(/all servers are serving/);
     const epoch = fs.readFileSync(path.join(root, 'server-1/version-2/currentEpoch'), 'utf8');
     assert.ok(Number(epoch) >= 2, `wanted a later epoch than the first, found ${epoch}`);
     second.process.kill('SIGTERM');
@@ -57,7 +57,7 @@ describe('zabra ensemble', () => {
   it('stops its servers when it is killed', async () => {
     const basePort = await freeBasePort();
     const ensemble = start(basePort);
-    await ensemble.until(/all servers serve/);
+    await ensemble.until(/all servers are serving/);
     ensemble.process.kill('SIGKILL');
     await ensemble.ended;
     for (const port of [basePort, basePort + 1, basePort + 2]) {
@@ -76,7 +76,7 @@ describe('zabra ensemble, refusing to start', () => {
     assert.equal(
       ensemble.err,
       `Port ${basePort + 1} (clients of server 2) is taken by another program; ` +
-        'choose others with --base-port\n',
+        'choose other ports with --base-port\n',
     );
     holder.close();
   });

@@ -1,4 +1,4 @@
-/** Runs `zabra console` beside a local ensemble, which keeps running if the console fails. */
+/** Runs `zabra console` for a local ensemble. If the console fails, the ensemble keeps running. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import process from 'node:process';
@@ -18,7 +18,7 @@ export class LocalConsole {
     if (consolePort === null) return;
     const isFree = (await tryListen(HOST, consolePort)) === null;
     if (this.#isStopping) return;
-    if (!isFree) say(`port ${consolePort} is taken, so the console uses another`);
+    if (!isFree) say(`port ${consolePort} is taken, so the console uses another port`);
     const args = [
       `--listen=${HOST}:${isFree ? consolePort : 0}`,
       `--history=${servers[0]?.configFile}`,

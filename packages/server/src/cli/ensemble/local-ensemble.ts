@@ -95,7 +95,7 @@ export class LocalEnsemble {
     this.#wasReady = true;
     void this.#startConsole();
     const seconds = ((Date.now() - this.#startedMs) / 1000).toFixed(1);
-    this.#say(`all servers serve, ${seconds} s after the start`);
+    this.#say(`all servers are serving, ${seconds} s after the start`);
     if (this.#screen.isTTY) return;
     this.#screen.write(`${hints(this.#plan, this.#states).join('\n')}\n`);
   }

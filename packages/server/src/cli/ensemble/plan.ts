@@ -75,8 +75,8 @@ export async function findTakenPort(plan: Plan): Promise<string | null> {
   for (const [name, port] of plan.servers.flatMap(namedPorts)) {
     const reason = await tryListen(HOST, port);
     if (reason === null) continue;
-    const why = reason === 'EADDRINUSE' ? 'is taken by another program' : `fails: ${reason}`;
-    return `Port ${port} (${name}) ${why}; choose others with --base-port`;
+    const why = reason === 'EADDRINUSE' ? 'is taken by another program' : `is unusable: ${reason}`;
+    return `Port ${port} (${name}) ${why}; choose other ports with --base-port`;
   }
   return null;
 }

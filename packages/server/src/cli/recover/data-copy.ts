@@ -29,7 +29,7 @@ export function copyData(
   files: readonly string[],
 ): void {
   if (fs.existsSync(to)) {
-    throw new Error(`Cannot copy the current data to "${to}": it exists; name another --backup`);
+    throw new Error(`Cannot copy the current data to "${to}": it exists; choose another --backup`);
   }
   makeDurably(to);
   copyDirectory(snap, path.join(to, 'version-2'));

@@ -83,7 +83,7 @@ function assertOneHistory(sources: readonly MergeSource[]): void {
       if (why === null) continue;
       throw new Error(
         `Cannot merge: "${other.place}" and "${one.place}" hold different histories (${why}). ` +
-          'Name only directories of one ensemble, from after its last recovery or restore',
+          'Use only directories of one ensemble that are newer than its last recovery or restore',
       );
     }
   }
@@ -145,7 +145,7 @@ function whyEndUnknown({ sources, ensemble }: MergeInput, head: MergeSource): st
     else reasons.push(`the last zxid of member ${sid} is unknown`);
   }
   if (verifier.isQuorum((sid) => covered.includes(sid))) return null;
-  return `${doubt}, as only the logs of a quorum could rule that out: ${reasons.join(', ')}`;
+  return `${doubt}. Only the logs of a quorum could rule that out, but ${reasons.join(', ')}`;
 }
 
 export function mergePlanText(plan: MergePlan, backup: string): string {

@@ -71,8 +71,8 @@ async function examine({ settings, places, epoch }: MergeOrder): Promise<MergePl
   const { ensemble, sid } = settings.peer;
   if (ensemble !== null && !makeVerifier(ensemble).voters.includes(sid)) {
     throw new Error(
-      `Cannot merge into server ${sid}: it does not vote, so it cannot lead the others. ` +
-        'Run the merge on a voter, and name this directory with --merge',
+      `Cannot merge into server ${sid}: it does not vote, so it cannot become the leader. ` +
+        "Run the merge on a voter, and pass this server's data directory to --merge",
     );
   }
   const options = offlineOptions(settings);

@@ -126,7 +126,7 @@ describe('zabra recover, with unsafe requests', () => {
     const before = fingerprint();
     const { code, text } = await recover('--backup', backup, '--yes', `1@${LAST}`);
     assert.equal(code, 1);
-    assert.match(text, /it exists; name another --backup/);
+    assert.match(text, /it exists; choose another --backup/);
     assert.equal(fingerprint(), before);
   });
 

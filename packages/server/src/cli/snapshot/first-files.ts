@@ -52,7 +52,7 @@ export async function restoreFiles(
     replaceFiles(epochs, { flush: true });
     syncPath(directories.snap);
     if (ended > 0) say(`Closed ${counted(ended, 'session')} and deleted their ephemerals`);
-    say(`Restored into "${directories.snap}". Do the same for each member, then start them`);
+    say(`Restored into "${directories.snap}". Repeat this on each member, then start them all`);
     say(`The new epoch is ${epoch}. It must be the same on all members: use --epoch if it is not`);
   } finally {
     await lock.release();
@@ -69,7 +69,7 @@ function emptyDirectories(to: string): DataDirectories {
   for (const directory of [directories.log, directories.snap]) makeDurably(directory);
   if (!hasHistory(directories)) return directories;
   const places = [...new Set([directories.snap, directories.log])].join('" and "');
-  const remedy = `Stop its server and move "${places}" away, or name running servers instead`;
+  const remedy = `Stop its server and move "${places}" away, or restore to running servers`;
   throw new Error(`Cannot restore into "${to}": it has data. ${remedy}`);
 }
 

@@ -48,13 +48,13 @@ export async function record(
   const lock = await lockData({ log: archive, snap: archive }, { log: say, onLost });
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.on(name, () => over.abort());
   // SIGHUP is not a request to stop: a terminal was closed, or a reload was intended.
-  process.on('SIGHUP', () => onLost('The schedule has stopped recording: it received SIGHUP'));
+  process.on('SIGHUP', () => onLost('The scheduled backup has stopped: it received SIGHUP'));
   const undo: (() => unknown)[] = [() => lock.release()];
   try {
     const writer = new ArchiveWriter(archive);
     undo.push(() => writer.close());
     if (writer.tailFile !== null) {
-      say(`The end of the log was not in the manifest and was moved to "${writer.tailFile}"`);
+      say(`Moved log entries that the backup's manifest does not list to "${writer.tailFile}"`);
     }
     markArchived(directory);
     if (flags.metrics !== undefined) {

@@ -84,7 +84,7 @@ function addSave(program: Command): void {
     )
     .option('--keep <count>', 'Number of scheduled snapshots to keep; 0 keeps all', parseCount, 24)
     .option('--metrics <host:port>', 'With --schedule, serve /metrics at this address', address)
-    .option('--config <path>', "The members' zoo.cfg, for quorum TLS or SASL", '')
+    .option('--config <path>', "The members' zoo.cfg; needed for quorum TLS or SASL", '')
     .option(
       '--id <id>',
       'Server ID with which the backup joins as an observer (default: random)',
@@ -106,14 +106,14 @@ function withMoment(command: Command): Command {
   return command
     .option(
       '--at <point>',
-      'Use the state at a time (2026-12-24T10:00:05Z, 10:00:05) or zxid (0x1f)',
+      'Use the data as of this time (2026-12-24T10:00:05Z or 10:00:05) or zxid (0x1f)',
     )
     .option(
       '--timeline <number>',
       'Timeline to use; each restore of the ensemble starts a new one (see "snapshot show")',
       parseCount,
     )
-    .option('--accept-inexact', 'Allow a fuzzy snapshot, which is not consistent');
+    .option('--accept-inexact', 'Allow a fuzzy snapshot, whose data may be inconsistent');
 }
 
 function withParsed<Flags extends { readonly at?: string }>(flags: Flags) {

@@ -33,7 +33,7 @@ const CLEAR = '\x1b[H\x1b[J';
 export function statusCommand(): Command {
   const program = newCommand(
     'zabra status',
-    'Show the role, lag and health of every member; exit with 1 on a problem',
+    'Show the role, lag and health of every member; exit with 1 if a problem is found',
   )
     .argument(
       '[servers]',

@@ -11,7 +11,7 @@ export const SECURE_OPTION = [
 ] as const;
 
 export function withSession(command: Command): Command {
-  const auth = 'Authenticate with digest:USER:PASSWORD, or @FILE with one such line per identity';
+  const auth = 'Log in with digest:USER:PASSWORD, or with @FILE to read one login per line';
   return command.addOption(repeated('--auth <scheme:id>', auth)).option(...SECURE_OPTION);
 }
 

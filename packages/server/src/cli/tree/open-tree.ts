@@ -1,4 +1,4 @@
-/** Opens the tree at a location given on the command line. */
+/** Opens the znode tree that a command-line argument names: on running servers or in a file. */
 
 import fs from 'node:fs';
 import process from 'node:process';

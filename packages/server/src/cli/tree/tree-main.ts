@@ -32,7 +32,7 @@ const EXIT_TROUBLE = 2;
 const WRITING: readonly string[] = ['cp', 'import', 'mv', 'put'];
 const ACCEPT_INEXACT = [
   '--accept-inexact',
-  'Allow a fuzzy snapshot, which is not consistent',
+  'Allow a fuzzy snapshot, whose data may be inconsistent',
 ] as const;
 
 type Flags<T = unknown> = SessionFlags & T;

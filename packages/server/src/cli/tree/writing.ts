@@ -141,7 +141,7 @@ export async function copyOnce(
     const what = `znodes such as "${path}" are unprotected until their children are copied`;
     if (!isWarned)
       say(
-        `Warning: without a login, ${what}. To avoid this, add any --auth digest:USER:PASSWORD\n`,
+        `Warning: without a login, ${what}. To avoid this, add --auth with any digest login\n`,
       );
     isWarned = true;
   };

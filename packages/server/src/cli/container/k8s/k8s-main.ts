@@ -20,7 +20,7 @@ const EXAMPLES = ['zabra k8s start --members 3', 'zabra k8s leave --replicas 3 -
 export function k8sCommand(): Command {
   const program = newCommand(
     'zabra k8s',
-    'Run a server in a pod of a StatefulSet, or change the members',
+    'Run a server in a pod of a StatefulSet, or add and remove ensemble members',
   ).helpCommand('help [command]', 'Show the help of a command');
   withPod(program.command('start').description('Run the server of this pod'))
     .option('--config <path>', 'Shared zoo.cfg, or a directory of *.cfg files', CONFIG)
@@ -36,7 +36,7 @@ export function k8sCommand(): Command {
     .requiredOption('--to <directory>', 'Directory for the backups')
     .option('--keep <count>', 'Number of backups to keep; 0 keeps all', count, 0)
     .option('--source <name>', 'Name of the ensemble; --keep removes only backups with this name')
-    .option('--config <path>', "The members' configuration, for quorum TLS", '')
+    .option('--config <path>', "The members' zoo.cfg; needed for quorum TLS", '')
     .option(
       '--id <id>',
       'Server ID with which the backup joins as an observer (default: random)',
@@ -95,7 +95,7 @@ function addMembershipCommands(program: Command): void {
 /** Server IDs derive from pod ordinals, regardless of the first ordinal. */
 function withFirstOrdinal(command: Command): Command {
   return command.addOption(
-    new Option('--first-ordinal <n>', 'The .spec.ordinals.start of the voting StatefulSet')
+    new Option('--first-ordinal <n>', 'First pod ordinal (.spec.ordinals.start) of the voters')
       .env(FIRST_ORDINAL_VARIABLE)
       .argParser((text) => (text === '' ? 0 : count(text)))
       .default(0),
@@ -120,7 +120,7 @@ function withPod(command: Command): Command {
 /** Adds the options that all pods of a StatefulSet share. */
 function withPorts(command: Command): Command {
   return command
-    .option('--client-port <port>', 'Plain client port; 0 disables it', count, 2181)
+    .option('--client-port <port>', 'Plaintext client port; 0 disables it', count, 2181)
     .option('--quorum-port <port>', 'Port that followers and observers connect to', count, 2888)
     .option('--election-port <port>', 'Port for leader elections', count, 3888)
     .option(

@@ -52,8 +52,8 @@ export function checkLeaving(config: EnsembleConfig, sid: number, states: Member
   const missing = voters.filter((voter) => !serving.includes(voter));
   const reasons = missing.map((voter) => `server ${voter}: ${states.get(voter)?.reason ?? '?'}`);
   const refusal =
-    `Cannot remove server ${sid}: of the ${voters.length} remaining voters, ` +
-    `${serving.length} serve, which is not a quorum. ${reasons.join('. ')}. Start the others first`;
+    `Cannot remove server ${sid}: of the ${voters.length} remaining voters, ${serving.length} ` +
+    `serve, which is not a quorum. ${reasons.join('. ')}. Start these servers first`;
   return { ...verdict, refusal };
 }
 

@@ -71,7 +71,7 @@ export async function removeSurplus(
     const states = await view.states(config);
     const { refusal, serving, voters } = checkLeaving(config, member.sid, states);
     if (refusal !== null) throw new Error(refusal);
-    const mode = states.get(member.sid)?.mode ?? 'it does not serve';
+    const mode = states.get(member.sid)?.mode ?? 'not serving';
     const counts = `${serving.length} of the ${voters.length} remaining voters are serving`;
     say(`Removing server ${member.sid} at ${hostOf(member)} (${mode}): ${counts}`);
     if (options.dryRun) config = without(config, member.sid);

@@ -148,7 +148,7 @@ function membersIn({ file, text }: { readonly file: string; readonly text: strin
     return members.map(({ key, value }) => propertyLine(key, value));
   }
   throw new ConfigError(
-    `Cannot determine the members: "${file}", which the ensemble wrote last, has no server ` +
-      'line. Copy the file of another member',
+    `Cannot determine the members: "${file}", the latest dynamic configuration, has no server ` +
+      'line. Copy this file from another member',
   );
 }

@@ -97,7 +97,7 @@ it('adds no voter until all new pods are following', async () => {
   for (const mode of [undefined, 'leader', 'standalone']) {
     const model = new Model(1, 2);
     if (mode !== undefined) model.pods.set(3, mode);
-    await assert.rejects(run(model, 3, false, 100), /Server 3 does not follow/);
+    await assert.rejects(run(model, 3, false, 100), /Server 3 is not a follower yet/);
     assert.deepEqual(model.voters, [1]);
   }
 });

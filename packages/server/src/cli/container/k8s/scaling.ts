@@ -88,7 +88,7 @@ async function addMissing(view: View, options: ScaleOptions): Promise<void> {
   if (lines.length === 0) return;
   for (const [sid, { mode, reason }] of await view.states(configOf(lines))) {
     if (mode === 'follower') continue;
-    throw new Error(`Server ${sid} does not follow: ${reason || `its mode is ${mode}`}`);
+    throw new Error(`Server ${sid} is not a follower yet: ${reason || `its mode is ${mode}`}`);
   }
   for (const line of lines) await join(view, { ...options, dryRun: false, line });
 }

@@ -71,7 +71,7 @@ export const POD_OPTIONS = {
   ),
   clientPort: port('client_port', 'ZK_CLIENT_PORT', '2181', 'Port for clients.'),
   electionPort: port('election_port', 'ZK_ELECTION_PORT', '3888', 'Port for elections.'),
-  serverPort: port('server_port', 'ZK_SERVER_PORT', '2888', 'Port for the other servers.'),
+  serverPort: port('server_port', 'ZK_SERVER_PORT', '2888', 'Port for quorum traffic.'),
   tickTime: positive('tick_time', 'ZK_TICK_TIME', '2000', 'Length of a tick in ms.'),
   initLimit: positive('init_limit', 'ZK_INIT_LIMIT', '10', 'Ticks allowed to join a leader.'),
   syncLimit: positive('sync_limit', 'ZK_SYNC_LIMIT', '5', 'Ticks that a learner may lag.'),
