@@ -1,7 +1,7 @@
 /**
  * Demand: classifies a client's write request by the memory and disk space that it needs. A server
- * that is short of memory or disk space can then reject the costly classes of writes and serve the
- * rest (ADR 33).
+ * that is short of memory or disk space can then reject the costly classes of writes and still
+ * accept the cheaper classes (ADR 33).
  *
  * Each write is classified twice. First, the server that receives the write from the client
  * classifies it against the committed tree. Then the leader classifies the write again, taking the

@@ -1,8 +1,8 @@
 /**
  * filteredList (500) and filteredListWithStatsAndData (506) from ClickHouse Keeper: list children
  * like getChildren2, but with a filter. Optionally, the reply includes each child's getData result.
- * Listing the names requires READ on the parent. Any other information about a child requires READ
- * on that child. In that case, one unreadable child fails the whole request (Keeper's
+ * Listing the names requires READ on the parent. A request that reveals more than the names also
+ * requires READ on every child, so one unreadable child fails the whole request (Keeper's
  * `ZooKeeperListRequest`). The watch is the same as for getChildren, regardless of the filter.
  */
 

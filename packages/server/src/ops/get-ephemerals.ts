@@ -12,7 +12,7 @@ import type { ReadContext } from './read-context.ts';
 
 const SPACE = 0x20;
 const TOO_LONG =
-  'Refusing getEphemerals: the reply exceeds zabra.clientOutputBytesMax, or the free memory ' +
+  'Refusing getEphemerals: the reply exceeds zabra.clientOutputBytesMax or the free memory ' +
   '(see zabra.memoryLimit). Use a longer prefix';
 
 function read(c: ReadContext, w: JuteWriter): number {

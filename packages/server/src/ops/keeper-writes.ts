@@ -1,8 +1,8 @@
 /**
  * Contains the code shared by ClickHouse Keeper's write operations. In the transaction log, these
  * operations use Apache ZooKeeper's transaction types. Apache servers can therefore read the log
- * and follow a Zabra leader. An operation that changes nothing becomes a `check` inside a multi.
- * That transaction has no effect when it is applied.
+ * and follow a Zabra leader. An operation that changes nothing is logged as a multi that contains a
+ * `check`. That transaction has no effect when it is applied.
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';

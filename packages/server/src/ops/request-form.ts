@@ -1,4 +1,7 @@
-/** Checks whether a write can be decoded. If not, it gets no zxid, except for some multis. */
+/**
+ * Checks whether a write request can be decoded. A malformed request gets no zxid, unless it is a
+ * multi that is logged as an error transaction (see `multi-form.ts`).
+ */
 
 import { type JuteReader, OpCode } from '@zabra/protocol';
 import { MultiForm } from './multi-form.ts';

@@ -34,13 +34,13 @@ export function checkLoneStart(
   const whose = `the history of servers ${members.slice(0, -1).join(', ')} and ${members.at(-1)}`;
   if (mayGoOn || voters === null) {
     const sentence =
-      `Running standalone with ${whose}: do not restart the others with their old data. If ` +
-      'this is a mistake, stop this server and restore the server lines in zoo.cfg';
+      `Running standalone with ${whose}: do not restart the other servers with their old ` +
+      'data. If this is a mistake, stop this server and restore the server lines in zoo.cfg';
     return { isRefused: false, sentence };
   }
   const sentence =
     `Cannot run standalone with ${whose}: this would fork the history. Restore the server lines ` +
-    'in zoo.cfg. Set zabra.alone=true only if this server must continue without the others';
+    'in zoo.cfg. Set zabra.alone=true only if this server must run without the other servers';
   return { isRefused: true, sentence };
 }
 

@@ -1,8 +1,8 @@
 /**
  * Defines the watch modes. Each mode is one bit, so all of a connection's watches on a path fit in
  * one number. ZooKeeper has a table of data watches and a table of child watches, and the mode
- * determines which table holds a watch (client-protocol.md 11.1). Watches set by exists and by
- * getData are the same, and a persistent watch is in both tables.
+ * determines which table holds a watch (client-protocol.md 11.1). exists and getData set watches of
+ * the same mode. A persistent watch is in both tables.
  */
 
 import { WatcherType } from '@zabra/protocol';

@@ -25,7 +25,8 @@
  * leader's tree digest (`testimony.ts`).
  * 6. The packets HEADROOM and REFUSALS are added. They report a lack of memory or disk space.
  * 7. The leader logs a transaction when a session moves away from a learner (`move-record.ts`), so
- * the learner may keep its clients through an election. PINGs say when it was last heard.
+ * the learner may keep its clients through an election. The leader's PINGs report how long ago the
+ * leader last heard from the learner.
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';

@@ -87,9 +87,9 @@ test('each invalid text gives a one-sentence error message', () => {
     [`${one}groupies=1`, /expected group\.<number>/],
     [`${one}group.1=1\ngroup.1=1`, /group 1: it is given twice/],
     [`${one}group.1=x`, /"x" is not a server id/],
-    [`${one}group.1=2`, /server 1 is in 0 of them/],
-    [`${one}group.1=1\ngroup.2=1`, /server 1 is in 2 of them/],
-    [`${one}weight.1=2`, /server 1 is in 0 of them/],
+    [`${one}group.1=2`, /server 1 is in 0 groups/],
+    [`${one}group.1=1\ngroup.2=1`, /server 1 is in 2 groups/],
+    [`${one}weight.1=2`, /server 1 is in 0 groups/],
     [`${one}group.1=1\nweight.1=-1`, /expected a weight of 0 or more/],
     [`${one}group.1=1\nweights=1`, /expected weight\.<server id>/],
   ];

@@ -104,7 +104,7 @@ class EnsembleDraft {
       let count = 0;
       for (const sids of this.groups.values()) if (sids.includes(sid)) count += 1;
       if (count !== 1) {
-        return `Cannot form quorum groups: server ${sid} is in ${count} of them, expected one`;
+        return `Cannot form quorum groups: server ${sid} is in ${count} groups, expected one`;
       }
     }
     return null;

@@ -9,8 +9,9 @@
  *
  * - `floorMs` is the shortest timeout that the receiver may apply to the sender. The sender sets it
  * to twice the expected length of the sender's own pauses (`MemberPace.floorMs`).
- * - `unheardMs` is how long ago the leader last heard the learner (ADR 40). It is sent from version
- * 7 on, even by a leader that does not opt in, whose `floorMs` is then -1.
+ * - `unheardMs` is how long ago the leader last heard from the learner (ADR 40). It is sent from
+ * protocol version 7 on (`declaration.ts`). A leader that does not opt in also sends it, and sets
+ * `floorMs` to -1.
  * - The receiver's own pauses do not count as silence, because packets may be waiting to be read.
  * - Before a server blocks its event loop for a long time, it sends an extra PING. In this PING,
  * `floorMs` is set to syncLimit (ADR 34).

@@ -2,10 +2,10 @@
  * Tracks which other members have data that clients wrote (ADR 25). The members report this in
  * their election votes.
  *
- * New servers and servers that lost their disks have no data, but they can form a majority. They
- * must not start an empty ensemble while another member has data. They may discover such a member
- * only after they have started an empty ensemble. If no client has written to the new ensemble yet,
- * they abandon it and copy that member's data.
+ * New servers and servers that lost their disks have no data, but they can form a majority. These
+ * servers must not start an empty ensemble while another member has data. However, they might not
+ * hear from that member until after they have started one. In that case, if no client has written
+ * to the new ensemble yet, they abandon it and copy that member's data.
  */
 
 import { epochOf, ServerState, SID_NONE, ZXID_NONE } from '@zabra/protocol';

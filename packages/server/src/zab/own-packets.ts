@@ -20,8 +20,8 @@
  *                       its own digest. Data: see `testimony`.
  *   DIVERGED            The leader tells a learner that the learner's tree is wrong. No data.
  *
- * All but the last two are sent only after UPTODATE. Like a leader, a follower sends HAND_OVER,
- * SESSION_MOVED and REFUSALS to its observers and accepts KEPT_SESSION from them.
+ * All packets except DIGEST and DIVERGED are sent only after UPTODATE. Like a leader, a follower
+ * sends HAND_OVER, SESSION_MOVED and REFUSALS to its observers and accepts KEPT_SESSION from them.
  */
 
 export const OwnPacket = {

@@ -1,6 +1,6 @@
 /**
- * A proposal is an in-flight transaction. `buffer[start, end)` holds the transaction's header, body
- * and digest, and is never modified.
+ * Defines a proposal, which is a transaction in flight. `buffer[start, end)` holds the
+ * transaction's header, body and digest, and is never modified.
  */
 export interface Proposal {
   readonly zxid: number;

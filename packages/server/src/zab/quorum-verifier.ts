@@ -1,7 +1,7 @@
 /**
  * Decides whether a set of acknowledgements is a quorum (quorum-protocol.md 14). A verifier is a
- * pure function of sids, built once per configuration. Observers and unknown sids never count.
- * `hasQuorumOfAll` checks two configurations at once (committed and proposed).
+ * pure function of server IDs (sids), built once per configuration. Observers and unknown sids
+ * never count. `hasQuorumOfAll` checks two configurations at once (committed and proposed).
  */
 
 import type { EnsembleConfig } from './ensemble-config.ts';

@@ -1,7 +1,7 @@
 /**
  * Builds replies that need no access to the data tree, such as the replies to pings, authentication
- * requests and refused requests. Each is sent as soon as the earlier replies on its connection have
- * been sent.
+ * requests and refused requests. Each reply is sent as soon as the earlier replies on its
+ * connection have been sent.
  */
 
 import { ErrorCode } from '@zabra/protocol';

@@ -1,4 +1,4 @@
-/** Estimates the memory of input that was read from all clients but is not processed yet. */
+/** Estimates the total memory used by client input that has been read but not yet processed. */
 
 import type { ClientConnection } from './client-connection.ts';
 import { LARGE_FRAME_BYTES } from './large-input.ts';

@@ -3,16 +3,19 @@
  * contrast, closes them.
  *
  * The server reads nothing from its clients until the new leader is established. It then resubmits
- * the requests that have no transaction. The new leader does not know which sessions have moved
- * between servers, so this server closes a connection if its session may have moved.
+ * the requests that did not become transactions under the old leader. The new leader does not know
+ * which sessions have moved between servers, so this server closes a connection if its session may
+ * have moved.
  *
  * After a planned transfer, all transactions of the old leader are committed. After the loss of a
- * leader, the server must apply transactions that may still be discarded. Their replies and watch
- * events stay in the output buffers until the new leader has committed them.
+ * leader, the server must apply transactions that may still be discarded. The resulting replies and
+ * watch events stay in the output buffers until the new leader has committed these transactions.
  *
  * - `begin` pauses the connections. If a transfer is cancelled, `goOn` resumes them.
- * - `keep` and `keepThroughElection` leave them open and paused when a role ends.
- * - `serve` resumes them under the new leader, and `dissolve` gives them up.
+ * - `keep` and `keepThroughElection` leave the connections open and paused when this server stops
+ * leading or following.
+ * - `serve` resumes the connections under the new leader.
+ * - `dissolve` discards the kept state when the connections have to be closed after all.
  */
 
 import { epochOf, OpCode } from '@zabra/protocol';

@@ -118,7 +118,7 @@ export class Reading {
     this.boundOutput(connection, this.#server.headroom.memory.bufferBytesMax);
     if (connection.destroy || !this.#shares.isIntolerable(connection)) return;
     const why = 'the reads between its pipelined writes take too long';
-    const remedy = 'The client should wait for their results before it writes again';
+    const remedy = 'The client should wait for the read replies before it writes again';
     this.#server.log('warn', 'NIOServerCnxn', `Closing ${connection.address}: ${why}. ${remedy}`);
     connection.closeNow();
   }

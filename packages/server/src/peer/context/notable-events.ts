@@ -1,6 +1,7 @@
 /**
- * Keeps the last log messages about elections, repairs and scarce resources, for the four-letter
- * word `evnt` and the console's timeline. The word needs no login, so messages lose their paths.
+ * Keeps the most recent log messages about elections, repairs and scarce resources, for the
+ * four-letter word `evnt` and the console's timeline. `evnt` requires no authentication, so a
+ * message that contains a path is cut off where the path begins.
  */
 
 import { printable } from '@zabra/protocol';

@@ -1,8 +1,7 @@
 /**
  * Computes how much this server may still write to disk (ADR 33). The process exits if it cannot
  * write to the transaction log. The server therefore keeps a reserve of free space, plus space for
- * snapshots. The less of the reserve remains, the more classes of write requests the server
- * refuses.
+ * snapshots. As the reserve is used up, the server refuses more classes of write requests.
  */
 
 import { Demand } from '../../ops/demand.ts';
@@ -174,11 +173,11 @@ export class DiskHeadroom extends ResourceHeadroom {
     const places = isShared
       ? [free(snap, 'dataDir')]
       : [free(snap, 'dataDir'), free(log, 'dataLogDir')];
-    const kept = `${mibText(reserveOf(log))} and ${mibText(this.#keptBytes)} of snapshots`;
-    const forLog = isShared ? '' : ', and for logging deletes';
+    const kept = `${mibText(reserveOf(log))} plus ${mibText(this.#keptBytes)} for snapshots`;
+    const forLog = isShared ? '' : ', and space to log deletes';
     const purge = this.#purge === null ? 'set autopurge.purgeInterval and ' : '';
     const remedy = `Enlarge the disk, or ${purge}delete znodes`;
-    return `${places.join(', ')}, and the server keeps room for ${kept}${forLog}. ${remedy}`;
+    return `${places.join(', ')}, and the server reserves ${kept}${forLog}. ${remedy}`;
   }
 
   /** What ending the refusal takes of the log's disk: deletes, or a series while it still fits. */

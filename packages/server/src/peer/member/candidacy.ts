@@ -14,8 +14,8 @@ import type { MemberContext } from './member-context.ts';
 const DEFERENCE_MS = 1000;
 const REMINDER_MS = 30_000;
 const REMEDY =
-  'Start the members that are down. If there is no majority of intact members, stop all and ' +
-  'run "zabra recover --merge" (docs/recovery.md)';
+  'Start the members that are down. If no majority of members has intact data, stop all ' +
+  'members and run "zabra recover --merge" (docs/recovery.md)';
 
 export class Candidacy {
   readonly #parts: MemberContext;

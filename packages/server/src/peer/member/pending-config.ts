@@ -7,10 +7,11 @@
  * - A member with the pending configuration in its log attaches it to its votes, as long as it can
  *   reach a quorum of that configuration.
  * - A member that receives such a vote, and whose log is older than the sender's, borrows the
- *   pending configuration for this election. It drops it once no other member's vote carries it.
+ *   pending configuration for this election. The member drops the borrowed configuration once no
+ *   other member's vote carries it.
  * - A member never leads under a borrowed configuration, and never passes it on.
- * - If a member has borrowed a configuration and then cannot join the elected leader, it does not
- *   borrow it in the next election, because it may have added an unreachable server.
+ * - A borrowed configuration may add an unreachable server. If a member fails to join the elected
+ *   leader, it therefore does not borrow the same configuration in the next election.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';

@@ -72,7 +72,7 @@ export class RoleReconfig implements ReconfigHost {
     }
     const config = this.#configOf(zxid);
     if (config === null)
-      return `the leader activated zxid 0x${zxidToHex(zxid)}, which is not a reconfig`;
+      return `the leader committed zxid 0x${zxidToHex(zxid)} as a reconfig, but it is not one`;
     const { committed: from, isObserver } = this.#membership;
     if (!this.#reconfiguration.commit(config)) return null;
     const isSameRole = isObserver === this.#membership.isObserver;

@@ -1,7 +1,10 @@
 /**
- * Remembers which members run with reconfiguration disabled. Their member list has version 0, so as
- * leaders they refuse any learner whose list has a higher version. A learner has a higher version
- * if it once ran with reconfiguration, for example before a rollback to Bitnami's chart.
+ * Chooses the configuration version that a learner reports to its leader. A leader with
+ * reconfiguration disabled has version 0, and refuses any learner that reports a higher version. A
+ * learner has a higher version if it once ran with reconfiguration enabled, for example before a
+ * rollback to Bitnami's Helm chart. The learner therefore reports version 0 if the leader's last
+ * vote showed version 0 and the same members, roles, groups and weights as the learner's
+ * configuration.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';

@@ -1,8 +1,8 @@
 /**
  * Reports the busiest hosts, clients and paths of one server, based on a sample of recent requests.
  * The four-letter words `topc` and `topp` return this report as JSON. The report contains no part
- * of any session ID. Given one part, another client of the same server could guess the rest from
- * its own session ID.
+ * of any session ID. The session IDs of one server are similar, so a client could combine such a
+ * part with its own ID to guess a whole session ID.
  */
 
 import { formatHostPort, type Id, opName, printable } from '@zabra/protocol';

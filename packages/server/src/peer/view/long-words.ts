@@ -4,8 +4,9 @@
  * for byte.
  *
  * A response is generated in small pieces, so that the server can serve clients between two pieces.
- * A long computation without output yields empty pieces for the same reason. If an item changes
- * while the response is generated, the response shows either its old or its new state.
+ * A long computation that has no output yet yields empty pieces, so that it does not block the
+ * server either. If an item changes while the response is generated, the response shows either its
+ * old or its new state.
  */
 
 import { int64Hex, printable, zxidToHex } from '@zabra/protocol';

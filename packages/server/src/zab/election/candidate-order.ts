@@ -1,6 +1,6 @@
 /**
- * CandidateOrder: compares two candidates by epoch, zxid and sid, as Apache does. It also records
- * whether the sender of each vote runs Zabra or Apache.
+ * CandidateOrder: compares two candidates by epoch, zxid and server ID, as Apache ZooKeeper does.
+ * It also records whether the sender of each vote runs Zabra or Apache.
  */
 
 import { SID_NONE } from '@zabra/protocol';

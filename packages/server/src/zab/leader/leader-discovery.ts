@@ -19,7 +19,7 @@ const EPOCH_JUMP_MAX = 1 << 16;
 const MOST_VOLUMES_LOST =
   'most of the members that wrote this history restarted with empty volumes, so data that ' +
   'only they had is missing. Restore their volumes. If that is impossible, stop all members ' +
-  'and run "zabra recover" on the one with the highest zxid (docs/recovery.md)';
+  'and run "zabra recover" on the member with the highest zxid (docs/recovery.md)';
 
 export type DiscoveryStage =
   'promises' | 'storing-accepted' | 'epoch-acks' | 'syncing-log' | 'storing-current' | 'done';

@@ -1,8 +1,8 @@
 /**
- * Decides when the leader starts a new epoch because a member cannot accept the current epoch. A
- * member cannot accept it if the member has already accepted a later epoch. That later epoch comes
- * from a candidate that never became leader. The leader starts the new epoch once such members have
- * tried to join for longer than initLimit.
+ * Decides when the leader starts a new epoch because a member cannot accept the current epoch. This
+ * happens if the member has already accepted a later epoch from a candidate that never became
+ * leader. The leader starts the new epoch once members in this state have tried to join for longer
+ * than initLimit.
  */
 
 export class OutgrownMembers {

@@ -1,9 +1,9 @@
 /**
  * Connects a learner to its leader's quorum port (quorum-protocol.md 2.4 and 6; ZooKeeper's
- * `Learner.connectToLeader`). The leader might not open the port until it has been elected. The
- * learner therefore retries a refused connection for half a second. This matches Apache ZooKeeper,
- * which makes five attempts 100 ms apart. The learner tries all addresses of the leader at once,
- * and keeps the first connection that succeeds.
+ * `Learner.connectToLeader`). The leader might not open the port until it knows that it has been
+ * elected. The learner therefore retries a refused connection for half a second. This matches
+ * Apache ZooKeeper, which makes five attempts 100 ms apart. The learner tries all addresses of the
+ * leader at once, and keeps the first connection that succeeds.
  */
 
 import type { HostPort } from '@zabra/protocol';

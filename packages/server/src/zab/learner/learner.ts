@@ -413,7 +413,7 @@ export class Learner {
   }
 
   #onDiverged(zxid: number): void {
-    const reason = `the other members found that its data diverged at zxid 0x${zxidToHex(zxid)}`;
+    const reason = `the other members found that our data diverged at zxid 0x${zxidToHex(zxid)}`;
     this.#host.onDiverged(reason);
     this.#leave(reason);
   }
