@@ -1,8 +1,8 @@
 /**
  * Backlog caches the sorted item names of a queue. With this cache, a consumer does not have to
- * list a long queue again for every item. The cache is updated without a watch. Instead, Backlog
- * uses the Stat of the queue's znode, which shows how many items were added. Backlog then derives
- * the names of the new items from their sequence numbers.
+ * list a long queue again for every item. Backlog sets no watch to update the cache. It reads from
+ * the Stat of the queue's znode how many items were added, and derives the names of the new items
+ * from their sequence numbers.
  */
 
 import type { DataResult, ZooKeeperClient } from '../client/client.ts';

@@ -1,6 +1,6 @@
 /**
  * Implements a barrier: clients wait as long as the barrier's znode exists. Curator and kazoo use
- * the same layout.
+ * the same znode layout.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

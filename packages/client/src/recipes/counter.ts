@@ -56,7 +56,7 @@ const FORMS: Readonly<Record<FormName, Form>> = {
     },
   },
   text: {
-    range: 'a number within the safe integers',
+    range: 'a number in the safe integer range',
     fits: (value) => Math.abs(value) <= Number.MAX_SAFE_INTEGER,
     read: (bytes) => (DECIMAL.test(bytes.toString()) ? Number(bytes.toString()) : Number.NaN),
     write: (value) => Buffer.from(String(value)),

@@ -1,4 +1,4 @@
-/** Deletes a subtree with ordinary requests, on any server. */
+/** Deletes a subtree with standard ZooKeeper requests, so it needs no server extension. */
 
 import { checkPath } from '../client/arguments.ts';
 import type { ZooKeeperClient } from '../client/client.ts';

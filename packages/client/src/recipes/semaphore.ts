@@ -1,6 +1,7 @@
 /**
- * Implements a semaphore, which lets at most a given number of clients hold a lease at once. A
- * client takes an inner lock first, so that only one client at a time waits for a lease.
+ * Implements a semaphore, which lets at most a given number of clients hold a lease at once. Before
+ * it requests a lease, a client acquires a lock that belongs to the semaphore, so that only one
+ * client at a time waits for a lease.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

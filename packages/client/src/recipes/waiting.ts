@@ -1,6 +1,6 @@
 /**
- * Provides functions with which recipes wait for a delay, a promise or a wake-up call. Each
- * function removes its timers and listeners when the wait ends.
+ * Provides the functions that recipes use to sleep, to wait for a promise, or to wait until other
+ * code wakes them. Each function removes its timers and listeners when the wait ends.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

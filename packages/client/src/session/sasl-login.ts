@@ -1,6 +1,6 @@
 /**
- * SaslLogin holds a client's SASL DIGEST-MD5 credentials, with the digest-uri that all ZooKeeper
- * servers use (client-protocol.md 13.6). The protocol package implements the exchange.
+ * SaslLogin holds a client's SASL DIGEST-MD5 credentials and the fixed `digest-uri` value that all
+ * ZooKeeper servers use (client-protocol.md 13.6). The protocol package implements the exchange.
  */
 
 import { assert, type DigestHashes, DigestLogin } from '@zabra/protocol';

@@ -6,8 +6,8 @@
  * - Each pause is a random 50% to 100% of that maximum, so clients reconnect at different times.
  * - After an established connection is lost, the client waits at most 20 ms.
  *
- * For comparison, the Java client waits up to a second before every attempt
- * (client-protocol.md 18). A leader election in Zabra takes less time than that.
+ * For comparison, the Java client waits up to a second before every attempt (client-protocol.md
+ * 18). That wait can be longer than a whole leader election in Zabra.
  *
  * When the list is replaced, some clients move to another server to balance the load. No more
  * clients move than necessary (Shraer et al., "Dynamic Reconfiguration of Primary/Backup Clusters",

@@ -1,6 +1,7 @@
 /**
- * Derives all timeouts of a session from the session timeout T. Until a server grants a session, T
- * is the value that the client requested. See client-protocol.md 18 (ZooKeeper's `ClientCnxn`).
+ * Derives all timeouts of a session from the negotiated session timeout. Until a server grants a
+ * session, the timeout that the client requested is used instead. See client-protocol.md 18
+ * (ZooKeeper's `ClientCnxn`).
  */
 
 /** Maximum idle time before a ping, in ms, regardless of the session timeout. */

@@ -1,6 +1,6 @@
 /**
  * Computes the DIGEST-MD5 hashes (RFC 2831, section 2.1.2.1): the client's proof of the password
- * and the server's response. The callers on the client and on the server validate the input values.
+ * and the server's proof (`rspauth`). The caller must validate the input values.
  *
  *   A1       = H( user ":" realm ":" password ) ":" nonce ":" cnonce [ ":" authzid ]
  *   A2       = method ":" digest-uri

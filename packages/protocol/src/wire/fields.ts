@@ -1,6 +1,6 @@
 /**
- * Defines the encoders and decoders for ACL lists and Stat, which are fields of several records.
- * The primitive field types are in `record.ts`.
+ * Defines the encoders and decoders for ACL lists and Stat, which occur as fields in several
+ * records. The primitive field types are in `record.ts`.
  */
 
 import { STAT_BYTES } from '../base/limits.ts';

@@ -1,6 +1,6 @@
 /**
- * Implements hash functions and random bytes with Node's crypto module, for the deterministic
- * modules that may not import it.
+ * Implements hash functions and random bytes with Node's crypto module, for the server's
+ * deterministic modules, which are not allowed to import `node:crypto` themselves.
  */
 
 import { createHash, randomBytes } from 'node:crypto';

@@ -1,7 +1,7 @@
 /**
  * Returns freed memory to the operating system. The GNU C library keeps the gaps between live
- * buffers resident, so a process with little data can still reach its limit. `malloc_trim` releases
- * the whole pages in those gaps. Calling it needs the optional package `koffi`.
+ * buffers resident, so a process with little data can still reach its memory limit. `malloc_trim`
+ * releases the whole pages in those gaps. Calling it needs the optional package `koffi`.
  */
 
 import { createRequire } from 'node:module';

@@ -186,7 +186,7 @@ export class LogFileCheck implements FileCheck {
   #checkPadding(bytes: Uint8Array): void {
     if (!this.#expected.isOwn) this.isDone = true;
     else if (!areZeros(bytes))
-      this.#onDamage({ kind: 'bad', reason: 'there is data after its end' });
+      this.#onDamage({ kind: 'bad', reason: 'there is data after the last entry' });
   }
 
   #onDamage({ kind, reason }: Damage): void {

@@ -57,8 +57,8 @@ function foreignness(view: DataView, start: number, length: number): string | nu
   const type = view.getInt32(start + TXN_TYPE_OFFSET);
   if (!isTxnType(type)) return `a transaction has the unknown type ${type}`;
   const hi = view.getInt32(start + TXN_ZXID_OFFSET);
-  if (hi < 0 || hi > EPOCH_MAX) return `a transaction has the epoch ${hi}`;
-  return epochOf(zxidOfPayload(view, start)) === hi ? null : `a transaction has the epoch ${hi}`;
+  if (hi < 0 || hi > EPOCH_MAX) return `a transaction has the invalid epoch ${hi}`;
+  return epochOf(zxidOfPayload(view, start)) === hi ? null : `a zxid has the invalid epoch ${hi}`;
 }
 
 /** Returns the type of the transaction at `start`. */

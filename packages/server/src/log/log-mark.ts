@@ -7,7 +7,8 @@
  *                        is defined in `side-record`.
  *   zabra.log-elsewhere  A server with a separate log directory writes this file. It contains the
  *                        sequence number that `zabra.watermark` had when the newest log file began.
- *   zabra.diverged       This text explains why the other members found this history to be wrong.
+ *   zabra.diverged       This text file explains why the other members found this server's history
+ *                        to be wrong.
  */
 
 import { utf8Decode, utf8Encode, ZXID_NONE } from '@zabra/protocol';

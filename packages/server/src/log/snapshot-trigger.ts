@@ -1,9 +1,9 @@
 /**
  * Decides when to roll the log and take a snapshot (storage-and-config.md 4.4). A snapshot is due
- * after `snapCount` entries or at a byte limit. If `snapCountMax` is higher than `snapCount`, the
- * snapshot also waits until the log is as large as the previous snapshot, so that a large tree is
- * not rewritten constantly. Each threshold is reduced at random by up to 50%, so that the members
- * of an ensemble do not all write snapshots at once.
+ * when the log has grown by `snapCount` entries or by a set number of bytes. If `snapCountMax` is
+ * higher than `snapCount`, the snapshot also waits until the log is as large as the previous
+ * snapshot, so that a large tree is not rewritten constantly. Each threshold is reduced at random
+ * by up to 50%, so that the members of an ensemble do not all write snapshots at once.
  */
 
 import type { Prng } from '@zabra/protocol';

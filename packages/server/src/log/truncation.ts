@@ -2,9 +2,9 @@
  * Truncation: executes a leader's TRUNC. It first verifies that the history up to the requested
  * zxid can be recovered from the files that will remain. This check writes nothing. Recovery
  * requires an older snapshot with valid checksums, and a log without gaps after that snapshot. If
- * the check passes, the truncation is recorded on disk (`intent`) and then executed. No file
- * changes unless the truncation is certain to succeed. Snapshots that contain truncated
- * transactions are removed too (scenario S2).
+ * the check passes, the truncation is recorded in `zabra.intent` and then executed. No file changes
+ * unless the truncation is certain to succeed. Snapshots that contain truncated transactions are
+ * removed too (quorum-protocol.md 22, scenario S2).
  */
 
 import { counterOf, ZXID_NONE } from '@zabra/protocol';

@@ -1,4 +1,7 @@
-/** Opens a reader for data directories, and closes it after use, even if the use fails. */
+/**
+ * Runs a callback with a reader for data directories, and closes the reader afterwards, even if the
+ * callback throws.
+ */
 
 import type { DataDirectories } from '../config/data-directories.ts';
 import { FileReader } from '../io/disk/file-reader.ts';

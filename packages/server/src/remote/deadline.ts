@@ -1,8 +1,8 @@
 /**
- * Enforces the overall time limit of a command, with one abort signal for all of its waits. Polling
- * loops use this class to pause between attempts, and the pauses grow longer. During a long wait,
- * the class periodically prints the condition that the command is waiting for. The timeout error
- * names the same condition.
+ * Deadline enforces the overall time limit of a command, with one abort signal for all of its
+ * waits. Polling loops use this class to pause between attempts, and the pauses grow longer. During
+ * a long wait, the class periodically prints the condition that the command is waiting for. The
+ * timeout error names the same condition.
  */
 
 import process from 'node:process';

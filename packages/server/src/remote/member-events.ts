@@ -1,4 +1,7 @@
-/** Retrieves the recent elections, repairs and warnings of a member with the word `evnt`. */
+/**
+ * Retrieves the recent elections, repairs and warnings of a member, using the four-letter word
+ * `evnt`.
+ */
 
 import type { ConnectionOptions } from 'node:tls';
 import type { NotableEvent } from '../peer/context/notable-events.ts';
@@ -15,5 +18,5 @@ export async function askEvents(
   const answer = await askWord(host, port, 'evnt', ASK_MS_MAX, tls);
   if (answer.startsWith('{"events":[')) return JSON.parse(answer).events;
   if (answer.includes('not in the whitelist')) return 'add evnt to its 4lw.commands.whitelist';
-  return 'they need a release of Zabra that has the word evnt';
+  return 'events need a release of Zabra that supports the four-letter word evnt';
 }

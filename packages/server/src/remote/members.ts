@@ -1,6 +1,6 @@
 /**
  * Discovers the members of an ensemble and their client addresses from the configuration of any
- * member. If no member is serving, the given addresses are used.
+ * member. If no member is serving, the addresses that the user supplied are used instead.
  */
 
 import process from 'node:process';

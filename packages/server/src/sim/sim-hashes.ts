@@ -1,6 +1,6 @@
 /**
- * Provides the cryptographic functions that the simulation injects into the lower layers. The hash
- * functions are Node's, which are deterministic. Nonces come from the seed, so that a run is
+ * Provides the cryptographic functions that the simulation injects into the code under test. The
+ * hash functions are Node's, which are deterministic. Nonces come from the seed, so that a run is
  * reproducible.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Compares the data, ACLs and sequence counters of znodes for the `zabra tree` commands. It also
- * hides znodes that must not be compared or copied, such as `/zookeeper` and ephemerals.
+ * filters out znodes that must not be compared or copied, such as `/zookeeper` and ephemerals.
  */
 
 import { type Acl, OPEN_ACL_UNSAFE, Perms } from '@zabra/client';

@@ -35,7 +35,7 @@ export function readYaml(text: string, fail: Fail): readonly Entry[] {
   if (!isMap(contents)) return fail(contents.range[0], 'expected "/path: data"');
   return contents.items.map(({ key, value }) => {
     const offset = key.range?.[0] ?? 0;
-    if (!isScalar(key) || typeof key.value !== 'string') return fail(offset, 'there is no path');
+    if (!isScalar(key) || typeof key.value !== 'string') return fail(offset, 'expected a path');
     const isEmpty = value === null || (isScalar(value) && value.value === null && !value.source);
     try {
       const read: unknown = isEmpty ? undefined : value.toJS(document, { mapAsMap: true });

@@ -14,7 +14,7 @@
  * - The padding would extend past the end of the file.
  * - The file system does not support direct I/O.
  *
- * The results of `open`, `takes` and `write` indicate these cases. The caller must then write
+ * `open`, `takes` and `write` report these cases in their return values. The caller must then write
  * through the page cache.
  *
  * Invariant: `#tail` begins with the bytes of the partial block that ends at `#end`.

@@ -1,8 +1,9 @@
 /**
  * DiskChannel executes the requests for one directory on real files, in order. Synced writes use a
- * descriptor opened with O_DSYNC. A separate write and sync would take two trips to the thread pool
- * instead of one. A busy event loop would also delay the second trip (`docs/performance.md`).
- * Synced writes to a preallocated file bypass the page cache; see `direct-file`.
+ * descriptor opened with O_DSYNC, because a write followed by a sync would take two trips to the
+ * thread pool instead of one. A busy event loop would also delay the second trip
+ * (`docs/performance.md`). Synced writes to a preallocated file bypass the page cache; see
+ * `direct-file`.
  *
  * In two cases, a write is followed by fdatasync instead:
  * - The file has earlier bytes that are not yet synced.

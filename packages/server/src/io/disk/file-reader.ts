@@ -100,7 +100,7 @@ export class FileReads {
   }
 
   submit(request: ReadFile): void {
-    assert(request.target.length <= READ_BYTES_MAX, 'No read exceeds 1 MiB');
+    assert(request.target.length <= READ_BYTES_MAX, 'Cannot read more than 1 MiB at once');
     this.#running = this.#running
       .then(() => this.#attempt(request))
       .then((error) => this.#onDone(request.token, error));

@@ -1,8 +1,8 @@
 /**
  * Tracks a client's pending requests to the Kerberos KDC, so that a finished command can exit. The
  * GSSAPI library cannot cancel a request, and Node waits for the request's thread even in
- * `process.exit`. An unresponsive KDC could therefore keep the process running if the requests were
- * not tracked.
+ * `process.exit`. If a request is still pending when the command finishes, this module therefore
+ * terminates the process without waiting for threads.
  */
 
 import process from 'node:process';

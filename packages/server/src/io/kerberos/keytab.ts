@@ -1,4 +1,7 @@
-/** Selects entries of a keytab file, in the format 0x0502 that MIT, Java and `ktpass` write. */
+/**
+ * Extracts the keys of one principal from a keytab. The keytab must have format 0x0502, which MIT
+ * Kerberos, Java and `ktpass` write.
+ */
 
 const HEADER = Buffer.of(5, 2);
 

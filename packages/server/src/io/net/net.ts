@@ -1,8 +1,8 @@
 /**
  * Network manages one server's listeners and its incoming and outgoing connections. It opens
  * listeners and connections as the state machine requests, and reports the outcome. `Connection`
- * then transfers the data. Network deals only with the state machine's `Output` objects and the
- * kinds of ports, not with the protocols.
+ * then transfers the data. Network knows which kind of port a connection belongs to, and which
+ * `Output` object queues its outgoing data. It does not know the protocols.
  *
  * A `Preface` is a step that runs on a raw socket before the protocol starts, for TLS, port
  * unification or an exchange of credentials. A plain socket without a preface reads into the buffer

@@ -1,7 +1,7 @@
 /**
  * Tracks when the loaded certificates expire. Established connections keep working after a
  * certificate expires. Without this tracking, the operator would notice the expiry only at the next
- * election.
+ * election, when members open new connections.
  */
 
 import type { X509Certificate } from 'node:crypto';

@@ -1,7 +1,8 @@
 /**
- * Selects the trust anchors that are currently valid. Suppose that the truststore has an expired
- * copy of an intermediate CA certificate, and a peer sends the renewed certificate. OpenSSL prefers
- * the copy in the truststore, so it would reject the peer's valid path to the root.
+ * Selects the trust anchors that are currently valid, because an expired anchor can break a valid
+ * chain. Suppose that the truststore has an expired copy of an intermediate CA certificate, and a
+ * peer sends the renewed certificate. OpenSSL prefers the copy in the truststore, so it would
+ * reject the peer's valid path to the root.
  */
 
 import { certificatesIn, isInValidity, pemBlocks } from './certificate-path.ts';

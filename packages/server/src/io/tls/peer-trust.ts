@@ -63,7 +63,7 @@ export class PeerTrust {
       if (objection !== null) onChainRefused(chain);
       if (socket.destroyed) {
         if (objection !== null)
-          this.#warn(`A peer disconnected before its certificate was refused: ${objection}`);
+          this.#warn(`A peer with an unacceptable certificate has disconnected: ${objection}`);
         return;
       }
       socket.off('error', onError);

@@ -1,6 +1,6 @@
 /**
- * Verifies the signature of a revocation list or an OCSP response, with OpenSSL. MD2 and MD5 are
- * not accepted, as in Java.
+ * Verifies the signature of a revocation list or an OCSP response, with OpenSSL. Like Java, it
+ * rejects signatures that use MD2 or MD5.
  */
 
 import { constants, type KeyObject, verify } from 'node:crypto';

@@ -2,7 +2,7 @@
  * Reads a backup from a directory of ordinary snapshot and log files. The directory can be a
  * server's data directory, a scheduled backup of an earlier release, or a directory of saved
  * snapshots. The server's startup code loads the files. That code silently skips some damaged or
- * missing data, so this file adds checks that report such data.
+ * missing data, so this module adds checks that report the damage or loss.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,8 @@
 /**
- * Replays the whole history in a backup archive or a data directory, from its oldest snapshot on,
- * and lets an observer see the state before and after each transaction. After a gap or damage, the
- * replay continues from the next snapshot. A server may be writing to the files at the same time.
+ * Replays the whole history in a backup archive or a data directory, starting from its oldest
+ * snapshot. Callbacks (`ReplayObserver`) let the caller inspect the state before and after each
+ * transaction. After a gap or damage, the replay continues from the next snapshot. A server may be
+ * writing to the files at the same time.
  */
 
 import path from 'node:path';

@@ -52,7 +52,7 @@ function unread(directory: string, snapshots: readonly CheckedSnapshot[]): strin
     .readdirSync(directory, { withFileTypes: true })
     .filter((entry) => !entry.isDirectory() && !known.has(entry.name))
     .filter(({ name }) => !SERVER_FILE.test(name))
-    .map(({ name }) => `Not checked: "${name}" is not a snapshot. It may be a damaged snapshot`);
+    .map(({ name }) => `Not checked: "${name}" is not a snapshot, or its header is damaged`);
 }
 
 function whyNotNewest(

@@ -1,7 +1,7 @@
 /**
  * Starts a recorder, which is a child process that follows an ensemble as an observer to receive
- * its data for a backup. For a one-time backup, this file waits until the recorder has caught up,
- * stops it, and loads its files.
+ * its data for a backup. For a one-time backup, this module waits until the recorder has caught up,
+ * stops the recorder, and loads the files that it wrote.
  */
 
 import { randomInt } from 'node:crypto';

@@ -67,7 +67,7 @@ export class Recorder {
       const signal = AbortSignal.timeout(STATUS_MS_MAX);
       const answer = await fetch(`${this.#healthUrl}/quorum`, { signal });
       const { ok, zxid, reason, acceptedEpoch, divergence } = (await answer.json()) as QuorumView;
-      this.#reason = reason ?? `it is at ${zxid}`;
+      this.#reason = reason ?? `it is at zxid ${zxid}`;
       return { isServing: ok, zxid: parseZxid(zxid), acceptedEpoch, divergence };
     } catch (error) {
       this.#reason = `it does not answer: ${(error as Error).message}`;

@@ -1,9 +1,9 @@
 /**
  * Computes the history that a server would find on its disk if it lost power now. This history
- * consists of the logged transactions, the zxid of the newest snapshot, and the two epochs. A
- * parser that is independent of the server reads the durable bytes. The parser reads incrementally
- * as disk requests complete, and reads everything again after each crash. The formats are in
- * storage-and-config.md 3, 5 and 12.2.
+ * consists of the logged transactions, the zxid of the newest snapshot, and the accepted and
+ * current epochs. A parser that is independent of the server reads the durable bytes. The parser
+ * reads incrementally as disk requests complete, and reads everything again after each crash. The
+ * formats are in storage-and-config.md 3, 5 and 12.2.
  *
  * A truncation or a snapshot installation counts as done as soon as it is recorded in
  * `zabra.intent`. The reason is that the server would complete the operation at its next start.

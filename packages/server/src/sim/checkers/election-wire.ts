@@ -19,7 +19,7 @@ import type { Endpoint } from '../world/sim-net.ts';
 import type { DurableHistory } from './durable-history.ts';
 import { expectThat } from './violation.ts';
 
-const PROPERTY = 'A member votes for itself with what is on its disk';
+const PROPERTY = 'A member votes for itself with the epoch and zxid on its disk';
 
 /** A server says that the configuration of that version is committed. */
 export type OnClaimed = (sid: number, version: number) => void;

@@ -1,4 +1,7 @@
-/** Checks that a server without a leader answers no pings, which would keep its clients waiting. */
+/**
+ * Checks that a server without a leader does not answer pings. Answering would keep its clients
+ * waiting on a server that cannot serve them.
+ */
 
 import { JuteReader, Xid } from '@zabra/protocol';
 import type { PeerStatus } from '../../peer/api/peer-status.ts';

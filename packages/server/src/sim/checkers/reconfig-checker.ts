@@ -1,7 +1,7 @@
 /**
- * Checks the result of a reconfiguration at its position in the transaction order. A successful
- * result must be the previously committed membership with the requested change, and its version
- * must be the zxid of the reconfiguration. A refusal such as RECONFIGINPROGRESS is always accepted,
+ * Checks the result of a reconfiguration against the membership that was committed before it. A
+ * successful result must be that membership with the requested change applied, and its version must
+ * be the zxid of the reconfiguration. A refusal such as RECONFIGINPROGRESS is always accepted,
  * because it depends on temporary server state that the checker cannot see.
  */
 

@@ -1,7 +1,7 @@
 /**
- * Finds the end of the raw body after a SNAP packet. The body has no length prefix. This code
- * parses the sessions, the ACLs, the znodes up to the path "/", and the signature, from chunks of
- * any size. Based on quorum-protocol.md 5.4.
+ * Finds the end of the snapshot data that follows a SNAP packet. The data has no length prefix, so
+ * this code parses the sessions, the ACLs, the znodes up to the path "/", and the signature. The
+ * data may arrive in chunks of any size. Based on quorum-protocol.md 5.4.
  */
 
 import { JuteReader, JuteWriter } from '@zabra/protocol';

@@ -2,8 +2,8 @@
  * Implements a reference model of the tree and the sessions, written from the specification for
  * clarity rather than speed. It shares no code with the modules that it checks. The model applies
  * committed transactions in order. It provides stats, digests and sessions for comparison with the
- * servers. If a transaction is impossible for a correct leader, the model throws a violation. From
- * client-protocol.md 7 and storage-and-config.md 7.
+ * servers. If a transaction is impossible for a correct leader, the model throws a violation. Based
+ * on client-protocol.md 7 and storage-and-config.md 7.
  */
 
 import {

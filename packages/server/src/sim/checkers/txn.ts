@@ -1,7 +1,7 @@
 /**
  * Defines the checkers' representation of a transaction: its header, its decoded operations, and
  * its raw bytes for comparison. A failed multi and an error transaction have only an error code and
- * no operations. From storage-and-config.md 3.4 to 3.6.
+ * no operations. Based on storage-and-config.md 3.4 to 3.6.
  */
 
 import {

@@ -2,7 +2,7 @@
  * Checks one-shot watches. A watch event must arrive before the client sees the change that
  * triggered it, or any later state. The event must report only the first change, and must never
  * report a change that did not happen. After a reconnection, a missed change may be delivered as an
- * event without a zxid. From client-protocol.md 6 and 11.
+ * event without a zxid. Based on client-protocol.md 6 and 11.
  */
 
 import type { WatchEvent, Watcher } from '@zabra/client/session';
@@ -80,7 +80,7 @@ export class Watches {
       const missed = history.firstTrigger(watch.path, kinds, watch.armedZxid);
       if (missed === null || missed.zxid > zxid) continue;
       const change = `"${watch.path}" was ${missed.kind} at ${zxidToHex(missed.zxid)}`;
-      const set = `set at ${zxidToHex(watch.armedZxid)}`;
+      const set = `despite a watch set at ${zxidToHex(watch.armedZxid)}`;
       const seen = zxidToHex(zxid);
       expectThat(false, BEFORE_DATA, `${client} saw ${seen}, but not that ${change}, ${set}`);
     }

@@ -2,7 +2,7 @@
  * Checks that writes are linearizable. The checker computes the expected result of each write from
  * a model of the tree that includes all earlier transactions. The leader must produce the same
  * result code and changes. Session moves are not modeled, so the checker accepts a "session moved"
- * error for any write. From client-protocol.md 8 and 9.
+ * error for any write. Based on client-protocol.md 8 and 9.
  */
 
 import {

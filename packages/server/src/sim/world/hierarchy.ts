@@ -1,6 +1,6 @@
 /**
  * Generates hierarchical quorums for a simulated ensemble: random groups of voters and their
- * weights. Voters with weight 0 follow, but neither lead nor count toward a quorum. From
+ * weights. Voters with weight 0 follow, but neither lead nor count toward a quorum. Based on
  * quorum-protocol.md 14.
  */
 

@@ -3,8 +3,7 @@
  * does in production. Input waits in an inbox until the next event loop turn. A turn takes
  * simulated time, during which more input can arrive. After the turn, this driver executes the
  * outputs that the state machine has queued in `ready`. Once the process has ended, the state
- * machine receives no input and its output is discarded. This driver does not depend on the
- * behavior of the state machine.
+ * machine receives no input and its output is discarded. This driver works with any state machine.
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -1,5 +1,5 @@
 /**
- * Simulates the storage of the configurations that a server keeps next to its zoo.cfg. Each request
+ * Simulates the dynamic configuration files that a server stores next to its zoo.cfg. Each request
  * takes some time and is then atomic and durable, like a file that is written, synced and renamed.
  * A crash or power failure cuts the queue of pending requests at some point. The requests before
  * that point take effect, and the later requests are lost.
