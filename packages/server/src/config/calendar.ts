@@ -6,11 +6,16 @@
 /** A zone's abbreviation (CET, JST) is known only to locales of countries in that zone. */
 const LOCALES = ['en-US', 'en-GB', 'en-AU', 'en-IN', 'en-NZ', 'en-ZA', 'ja-JP'];
 
+/** The abbreviations by offset and long name of the zone. A lookup takes up to a millisecond. */
+const LETTERS = new Map<string, string>();
+
 export function dateText(ms: number): string {
   const date = new Date(ms);
   const [weekday, month, day] = date.toDateString().split(' ');
-  const [time] = date.toTimeString().split(' ');
-  return `${weekday} ${month} ${day} ${time} ${zoneLetters(date)} ${date.getFullYear()}`;
+  const [time, zone = ''] = date.toTimeString().split(' GMT');
+  const letters = LETTERS.get(zone) ?? zoneLetters(date);
+  LETTERS.set(zone, letters);
+  return `${weekday} ${month} ${day} ${time} ${letters} ${date.getFullYear()}`;
 }
 
 /** Such as `CET`; of this machine's zone unless another one is given. */

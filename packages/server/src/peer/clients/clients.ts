@@ -191,7 +191,7 @@ export class Clients implements ConnectionOwner {
       const answer = this.#answer(word, tail);
       if (answer !== null) {
         this.#connections.log.onWord(word, connection);
-        this.#words.answer(connection, answer);
+        this.#words.answer(connection, answer, this.#server.nowMs());
         return;
       }
       const spoken = foreignProtocol(length);
@@ -231,7 +231,7 @@ export class Clients implements ConnectionOwner {
       // Assume that a throttled client is alive, unless it is not reading its replies.
       if (!reading.isUnread(connection)) this.#keepAlive(connection);
     });
-    this.#words.tick();
+    this.#words.tick(this.#server.nowMs());
     this.locals.expire((hi, lo) => this.requests.onSessionClosed(hi, lo));
     reading.unchoke(this.#goOn);
     this.#handshake.tick();

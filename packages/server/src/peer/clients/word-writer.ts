@@ -13,20 +13,31 @@ export type WordAnswer = string | Iterator<string, void, void>;
 
 /** Shared by all responses in one turn; a piece takes a few microseconds. */
 const PIECES_PER_TURN = 2000;
+/**
+ * A response starts with this many pieces per turn, and gains as many with each turn and each
+ * millisecond. Its code runs rarely and is not optimized, so one large step would delay clients.
+ */
+const PIECES_STEP = 10;
 /** Characters per write. */
 const CHUNK_LENGTH = 16_384;
 /** Output of one connection above which its answer waits for the network, bytes. */
 const OUTPUT_HIGH_BYTES = 1 << 18;
 
+interface Stream {
+  readonly pieces: Iterator<string, void, void>;
+  readonly startMs: number;
+  turnCount: number;
+}
+
 export class WordWriter {
   readonly #ready: Ready;
-  readonly #unfinished = new Map<ClientConnection, Iterator<string, void, void>>();
+  readonly #unfinished = new Map<ClientConnection, Stream>();
 
   constructor(ready: Ready) {
     this.#ready = ready;
   }
 
-  answer(connection: ClientConnection, answer: WordAnswer): void {
+  answer(connection: ClientConnection, answer: WordAnswer, nowMs: number): void {
     if (typeof answer === 'string') {
       write(connection, answer);
       if (answer !== '') connection.onSent();
@@ -36,14 +47,17 @@ export class WordWriter {
     connection.state = 'closing';
     connection.isAnswering = true;
     connection.reader.pause();
-    this.#unfinished.set(connection, answer);
+    this.#unfinished.set(connection, { pieces: answer, startMs: nowMs, turnCount: 0 });
     this.#ready.wantsTurn = true;
   }
 
   /** Once a turn. */
-  tick(): void {
+  tick(nowMs: number): void {
     const share = Math.ceil(PIECES_PER_TURN / Math.max(1, this.#unfinished.size));
-    for (const [connection, pieces] of this.#unfinished) this.#goOn(connection, pieces, share);
+    for (const [connection, stream] of this.#unfinished) {
+      const allowed = PIECES_STEP * (++stream.turnCount + nowMs - stream.startMs);
+      this.#goOn(connection, stream.pieces, Math.min(share, allowed));
+    }
   }
 
   onClosed(connection: ClientConnection): void {

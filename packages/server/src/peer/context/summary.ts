@@ -43,7 +43,7 @@ export class Summary {
 
   /** The value at quantile `part`; 0 if nothing was added. */
   quantile(part: number): number {
-    const found = quantileOf(this.#sizes ?? NO_SIZES, part);
+    const found = quantileOf(this.#sizes ?? NO_SIZES, this.count, part);
     return found === null ? 0 : Math.min(this.max, Math.max(this.min, found));
   }
 
@@ -58,7 +58,9 @@ export class Summary {
     const added = sizes.map((count, step) => count - (before[step] ?? 0));
     // A reset makes counts decrease.
     const isReset = sizes.some((count, step) => count < (before[step] ?? 0));
-    return quantileOf(isReset ? sizes : added, part);
+    const counts = isReset ? sizes : added;
+    const total = counts.reduce((sum, count) => sum + count, 0);
+    return quantileOf(counts, total, part);
   }
 
   reset(): void {
@@ -71,14 +73,10 @@ export class Summary {
   }
 }
 
-function quantileOf(sizes: Uint32Array, part: number): number | null {
-  const total = sizes.reduce((sum, count) => sum + count, 0);
+function quantileOf(sizes: Uint32Array, total: number, part: number): number | null {
   let left = Math.max(1, Math.ceil(part * total));
-  for (const [step, count] of sizes.entries()) {
-    left -= count;
-    if (left <= 0) return valueOf(step);
-  }
-  return null;
+  const step = sizes.findIndex((count) => (left -= count) <= 0);
+  return step < 0 ? null : valueOf(step);
 }
 
 function stepOf(value: number): number {

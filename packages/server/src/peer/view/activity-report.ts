@@ -59,7 +59,8 @@ export function activityText(window: ActivityWindow, showsPaths: boolean): strin
 }
 
 export function activityReport(window: ActivityWindow, showsPaths: boolean): ActivityReport {
-  const { durationMs, samples } = window;
+  const { durationMs } = window;
+  const samples = mergedSamples(window.samples);
   const rates = (group: Rates): Rates => {
     const perSecond = (sum: number): number =>
       Math.round((sum * 100_000) / Math.max(1, durationMs)) / 100;
@@ -94,6 +95,14 @@ export function activityReport(window: ActivityWindow, showsPaths: boolean): Act
       return { ...target(group.first), ...rates(group) };
     }),
   };
+}
+
+/** Most samples repeat an earlier one, so merging them shortens each later pass. */
+function mergedSamples(samples: readonly Sample[]): Sample[] {
+  const keyOf = (one: Sample) => `${one.remoteHost} ${one.remotePort} ${one.opcode} ${one.path}`;
+  return groupsOf(samples, keyOf).map(({ first, rows, ...sums }) => {
+    return { ...(rows.at(-1) ?? first), ...sums };
+  });
 }
 
 /** Rows with one key, and their sums. */

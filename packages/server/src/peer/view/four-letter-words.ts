@@ -218,7 +218,8 @@ export function* monitorEntries(
     const { value, summary, isDetailed, key } = row;
     const name = key === null ? row.name : `${key}_${row.name}`;
     if (summary === null) yield [name, plain(row.name, value)];
-    else yield* summaryEntries(name, summary, isDetailed);
+    // The figures of one summary are read together, because a response spans several turns.
+    else yield* [...summaryEntries(name, summary, isDetailed)];
   }
 }
 

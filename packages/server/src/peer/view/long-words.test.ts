@@ -295,6 +295,21 @@ describe('a long answer', () => {
     assert.ok(turns > 20 && turns < 200, `${turns} turns`);
   });
 
+  it('starts with small steps, and takes full ones after a long turn', () => {
+    const bed = new ServerFixture();
+    const { watches } = bed.server.state.database;
+    const { id } = bed.client().connection;
+    for (let index = 0; index < COUNT; index++) watches.add(pathOf(index), id, WatchMode.DATA);
+    const asker = bed.connect();
+    const lineCount = () => Buffer.from(asker.raw()).toString().split('\n').length;
+    asker.sendRaw(Buffer.from('wchc'));
+    for (let count = 0; count < 3; count++) bed.turn();
+    assert.ok(lineCount() > 10 && lineCount() < 100, `${lineCount()} lines`);
+    bed.nowMs += 200;
+    bed.turn();
+    assert.ok(lineCount() > 1000, `${lineCount()} lines`);
+  });
+
   it('stops when its client disconnects', () => {
     const bed = new ServerFixture();
     const { watches } = bed.server.state.database;
