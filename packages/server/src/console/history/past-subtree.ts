@@ -55,7 +55,10 @@ export class PastSubtree implements ReplayObserver {
   readonly #paths = new Map<string, number>();
   #state: ReplicatedState | null = null;
   #yaml: string | null = null;
-  /** The time of the first transaction since the replay began or resumed; null before it. */
+  /**
+   * The time from which the replay sees every deletion; null before the first transaction. A fuzzy
+   * snapshot already lacks some of the znodes that were deleted while it was written.
+   */
   #resumedMs: number | null = null;
   /** The root was created before that transaction. */
   #isRootOlder = false;
@@ -90,7 +93,7 @@ export class PastSubtree implements ReplayObserver {
       );
     }
     const facts = factsOf(txn, tree);
-    this.#resumedMs ??= facts.timeMs;
+    if (this.#resumedMs === null || !isExact) this.#resumedMs = facts.timeMs;
     const paths = facts.paths.filter((path) => isWithin(path, root));
     if (deleter === null || zxid > beforeZxid) apply();
     else this.#collect(tree, facts, zxid, apply);
