@@ -7,6 +7,7 @@ import process from 'node:process';
 import { askWord } from '../../remote/four-letter-word.ts';
 import { addressOf, findMembers } from '../../remote/members.ts';
 import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
+import { parseCons } from '../../remote/word-lists.ts';
 import { columns } from '../terminal/table.ts';
 import { parsePlace } from './place.ts';
 import type { Say, Target } from './writing.ts';
@@ -49,19 +50,13 @@ export async function tellWatchers(text: string, flags: SessionFlags, say: Say):
       const wanted = 'expected 4lw.commands.whitelist=wchp,cons in its zoo.cfg';
       throw new Error(`Cannot list the watchers on ${addressOf(member)}: ${wanted}`);
     }
-    const clients = addressesOf(cons);
+    const clients = new Map(parseCons(cons).map(({ id, address }) => [id, address]));
     for (const { at, session } of watchesOf(wchp)) {
       if (at !== path && !at.startsWith(path === '/' ? '/' : `${path}/`)) continue;
       rows.push([at, clients.get(session) ?? '-', session, addressOf(member)]);
     }
   }
   say(columns([['path', 'client', 'session', 'member'], ...rows.toSorted()]));
-}
-
-/** ` /127.0.0.1:43258[1](queued=0,...,sid=0x1000019250f000d,...)` */
-function addressesOf(cons: string): ReadonlyMap<string, string> {
-  const found = cons.matchAll(/^ \/(\S+?)\[\d+\]\(.*?\bsid=(0x[0-9a-f]+)/gm);
-  return new Map([...found].map(([, address = '', session = '']) => [session, address]));
 }
 
 /** Parses `wchp`: each path is on its own line, followed by its sessions, indented by a tab. */

@@ -10,7 +10,12 @@ import { type MemberState, STAGGER_MS } from '../../remote/member-state.ts';
 import { addressOf } from '../../remote/members.ts';
 import type { Monitor } from '../ensemble/monitor.ts';
 import { Cached } from './cached.ts';
-import { type OpenConnection, parseCons, parseDump, parsePathsBySession } from './word-lists.ts';
+import {
+  type OpenConnection,
+  parseCons,
+  parseDump,
+  parsePathsBySession,
+} from '../../remote/word-lists.ts';
 
 export type MemberConnection = OpenConnection & { readonly member: string };
 
