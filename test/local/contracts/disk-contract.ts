@@ -88,7 +88,7 @@ class Trial {
     const size = this.disk.reader.sizeBytes(directory, name);
     assert.ok(size >= 0, `wanted a file "${name}"`);
     const target = new Uint8Array(size);
-    assert.equal(this.disk.reader.read(directory, name, 0, target, 0, size), size);
+    assert.equal(this.disk.reader.read(directory, name, 0, target.subarray(0, size)), size);
     return [...target];
   }
 
@@ -323,12 +323,12 @@ function reads(trial: () => Trial): void {
     await trial().done({ ...created, preallocateBytes: 0, bytes: bytes(1, 2, 3, 4, 5) });
     const { reader } = trial().disk;
     const target = new Uint8Array(6).fill(9);
-    assert.equal(reader.read('log', 'log.1', 1, target, 2, 2), 2);
+    assert.equal(reader.read('log', 'log.1', 1, target.subarray(2, 2 + 2)), 2);
     assert.deepEqual([...target], [9, 9, 2, 3, 9, 9]);
-    assert.equal(reader.read('log', 'log.1', 3, target, 0, 6), 2);
+    assert.equal(reader.read('log', 'log.1', 3, target.subarray(0, 6)), 2);
     assert.deepEqual([...target], [4, 5, 2, 3, 9, 9]);
-    assert.equal(reader.read('log', 'log.1', 5, target, 0, 6), 0);
-    assert.equal(reader.read('log', 'log.1', 50, target, 0, 6), 0);
+    assert.equal(reader.read('log', 'log.1', 5, target.subarray(0, 6)), 0);
+    assert.equal(reader.read('log', 'log.1', 50, target.subarray(0, 6)), 0);
   });
 
   it('gives -1 for the size of a file that is not there, and its names without order', async () => {

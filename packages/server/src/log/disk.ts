@@ -129,15 +129,8 @@ export interface DiskReader {
   list(directory: DiskDirectory): string[];
   /** Size in bytes, or -1 when the file does not exist. */
   sizeBytes(directory: DiskDirectory, name: string): number;
-  /** Reads up to `length` bytes at `position` into `target` at `offset`; returns bytes read. */
-  read(
-    directory: DiskDirectory,
-    name: string,
-    position: number,
-    target: Uint8Array,
-    offset: number,
-    length: number,
-  ): number;
+  /** Fills `target` from `position` on, as far as the file goes; returns the bytes read. */
+  read(directory: DiskDirectory, name: string, position: number, target: Uint8Array): number;
 }
 
 /** Reads the first `bytesMax` bytes of a file in the snapshot directory; null if it is missing. */
@@ -149,5 +142,5 @@ export function readFileStart(
   const sizeBytes = reader.sizeBytes('snap', name);
   if (sizeBytes < 0) return null;
   const bytes = new Uint8Array(Math.min(sizeBytes, bytesMax));
-  return bytes.subarray(0, reader.read('snap', name, 0, bytes, 0, bytes.length));
+  return bytes.subarray(0, reader.read('snap', name, 0, bytes));
 }

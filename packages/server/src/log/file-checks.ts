@@ -212,7 +212,7 @@ export function whyOutOfPlace(
   if (next.zxid === lastZxid + 1 || reader.sizeBytes('log', next.name) < 0) return null;
   const header = new Uint8Array(LOG_HEADER_BYTES);
   try {
-    reader.read('log', next.name, 0, header, 0, header.length);
+    reader.read('log', next.name, 0, header);
   } catch {
     // That file's own check reports the fault.
     return null;
@@ -250,7 +250,7 @@ export function checkFile(
 ): string | null {
   const chunk = new Uint8Array(WHOLE_CHUNK_BYTES);
   for (let position = 0; !check.isDone && check.fault === null; ) {
-    const count = reader.read(directory, name, position, chunk, 0, chunk.length);
+    const count = reader.read(directory, name, position, chunk);
     if (count === 0) {
       check.end();
       break;

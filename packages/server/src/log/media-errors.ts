@@ -36,42 +36,29 @@ export class TolerantReader implements DiskReader {
     return this.#base.sizeBytes(directory, name);
   }
 
-  read(
-    directory: DiskDirectory,
-    name: string,
-    position: number,
-    target: Uint8Array,
-    offset: number,
-    length: number,
-  ): number {
+  read(directory: DiskDirectory, name: string, position: number, target: Uint8Array): number {
     try {
-      return this.#base.read(directory, name, position, target, offset, length);
+      return this.#base.read(directory, name, position, target);
     } catch (error) {
       if (!isMediaError((error as Error).message)) throw error;
     }
-    const total = Math.max(0, Math.min(length, this.sizeBytes(directory, name) - position));
+    const total = Math.max(0, Math.min(target.length, this.sizeBytes(directory, name) - position));
     for (let done = 0; done < total; ) {
       const count = Math.min(total - done, BLOCK_BYTES - ((position + done) % BLOCK_BYTES));
-      this.#readBlock(directory, name, position + done, target.subarray(offset + done), count);
+      this.#readBlock(directory, name, position + done, target.subarray(done, done + count));
       done += count;
     }
     return total;
   }
 
-  #readBlock(
-    directory: DiskDirectory,
-    name: string,
-    position: number,
-    target: Uint8Array,
-    count: number,
-  ): void {
+  #readBlock(directory: DiskDirectory, name: string, position: number, target: Uint8Array): void {
     try {
-      this.#base.read(directory, name, position, target, 0, count);
+      this.#base.read(directory, name, position, target);
     } catch (error) {
       const { message } = error as Error;
       if (!isMediaError(message)) throw error;
       if (!this.errors.has(name)) this.errors.set(name, `${message} at byte ${position}`);
-      target.fill(POISON, 0, count);
+      target.fill(POISON);
     }
   }
 }

@@ -101,19 +101,10 @@ export class MemoryDisk implements DiskReader {
     return this.#channels[directory].names.files.get(name)?.sizeBytes ?? -1;
   }
 
-  read(
-    directory: DiskDirectory,
-    name: string,
-    position: number,
-    target: Uint8Array,
-    offset: number,
-    length: number,
-  ): number {
-    assert.ok(length <= 1 << 20, 'no read exceeds 1 MiB');
+  read(directory: DiskDirectory, name: string, position: number, target: Uint8Array): number {
+    assert.ok(target.length <= 1 << 20, 'no read exceeds 1 MiB');
     if (this.unreadable.has(name)) throw new Error('EIO: i/o error, read');
-    return (
-      this.#channels[directory].names.files.get(name)?.read(position, target, offset, length) ?? 0
-    );
+    return this.#channels[directory].names.files.get(name)?.read(position, target) ?? 0;
   }
 
   submit(request: DiskRequest): void {
@@ -161,7 +152,7 @@ export class MemoryDisk implements DiskReader {
     this.#apply(request, this.#stepsOf(request));
     if (request.kind !== 'read') return;
     const { directory, name, position, target } = request;
-    request.bytesRead = this.read(directory, name, position, target, 0, target.length);
+    request.bytesRead = this.read(directory, name, position, target);
   }
 
   #stepsOf(request: DiskRequest): Step[] {

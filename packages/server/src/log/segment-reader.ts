@@ -168,8 +168,8 @@ export function readFully(
 ): number {
   let done = 0;
   while (offset + done < target.length) {
-    const wanted = Math.min(READ_BYTES_MAX, target.length - offset - done);
-    const got = reader.read('log', name, position + done, target, offset + done, wanted);
+    const part = target.subarray(offset + done, offset + done + READ_BYTES_MAX);
+    const got = reader.read('log', name, position + done, part);
     if (got <= 0) break;
     done += got;
   }

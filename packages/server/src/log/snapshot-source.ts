@@ -54,7 +54,8 @@ export class SnapshotSource {
 
   #readFile(target: Uint8Array, offset: number, length: number): number {
     try {
-      const got = this.#reader.read('snap', this.#name, this.#position, target, offset, length);
+      const part = target.subarray(offset, offset + length);
+      const got = this.#reader.read('snap', this.#name, this.#position, part);
       this.#position += got;
       return got;
     } catch (error) {
@@ -83,7 +84,7 @@ export function passesQuickTest(reader: DiskReader, name: string): boolean {
     const sizeBytes = reader.sizeBytes('snap', name);
     if (compression === 'none' && sizeBytes < PLAIN_BYTES_MIN) return false;
     const position = compression === 'none' ? sizeBytes - sign.length : 0;
-    const got = reader.read('snap', name, position, found, 0, sign.length);
+    const got = reader.read('snap', name, position, found);
     return got === sign.length && sign.every((byte, index) => byte === found[index]);
   } catch {
     // An unreadable file is as useless as a truncated one.

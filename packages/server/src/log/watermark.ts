@@ -426,7 +426,7 @@ function readSmallFile(reader: DiskReader, name: string): Uint8Array {
   const size = Math.min(reader.sizeBytes('log', name), 2 * SLOT_BYTES);
   if (size <= 0) return EMPTY_BYTES;
   const bytes = new Uint8Array(size);
-  return bytes.subarray(0, reader.read('log', name, 0, bytes, 0, size));
+  return bytes.subarray(0, reader.read('log', name, 0, bytes));
 }
 
 function nothing(): void {}

@@ -111,17 +111,10 @@ export class CutReader implements DiskReader {
     return name === this.#cut.segment ? Math.min(bytes, this.#cut.bytes) : bytes;
   }
 
-  read(
-    directory: DiskDirectory,
-    name: string,
-    position: number,
-    target: Uint8Array,
-    offset: number,
-    length: number,
-  ): number {
-    const count = Math.min(length, this.sizeBytes(directory, name) - position);
+  read(directory: DiskDirectory, name: string, position: number, target: Uint8Array): number {
+    const count = Math.min(target.length, this.sizeBytes(directory, name) - position);
     if (count <= 0) return 0;
-    return this.#base.read(directory, name, position, target, offset, count);
+    return this.#base.read(directory, name, position, target.subarray(0, count));
   }
 
   #isHidden(name: string): boolean {

@@ -305,7 +305,7 @@ function rot(drill: Drill, sid: number, word: string): void {
     const file = disk.file('log', name);
     if (file === null || !name.startsWith('log.')) continue;
     const bytes = new Uint8Array(file.sizeBytes);
-    file.read(0, bytes, 0, bytes.length);
+    file.read(0, bytes);
     const at = Buffer.from(bytes).indexOf(word);
     if (at < 0) continue;
     file.write(at, Uint8Array.of((bytes[at] as number) ^ 1));

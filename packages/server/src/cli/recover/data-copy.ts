@@ -65,7 +65,7 @@ function copyReadable(from: string, to: string): void {
   fs.writeFileSync(to, '');
   try {
     for (let at = 0, count = chunk.length; count === chunk.length; at += count) {
-      count = reader.read('log', path.basename(from), at, chunk, 0, chunk.length);
+      count = reader.read('log', path.basename(from), at, chunk);
       fs.appendFileSync(to, chunk.subarray(0, count));
     }
   } finally {

@@ -167,11 +167,11 @@ describe('FileDisk, without a failure', () => {
     fs.writeFileSync(path.join(root, 'e'), 'old');
     const disk = openDisk();
     const target = new Uint8Array(3);
-    disk.reader.read('snap', 'e', 0, target, 0, 3);
+    disk.reader.read('snap', 'e', 0, target.subarray(0, 3));
     const bytes = Buffer.from('new');
     disk.submit({ kind: 'replace', directory: 'snap', token: 1, name: 'e', bytes });
     await disk.close();
-    disk.reader.read('snap', 'e', 0, target, 0, 3);
+    disk.reader.read('snap', 'e', 0, target.subarray(0, 3));
     assert.equal(Buffer.from(target).toString(), 'new');
     disk.reader.close();
   });

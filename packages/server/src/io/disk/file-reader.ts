@@ -37,14 +37,8 @@ export class FileReader implements DiskReader {
     return fs.statSync(this.#path(directory, name), { throwIfNoEntry: false })?.size ?? -1;
   }
 
-  read(
-    directory: DiskDirectory,
-    name: string,
-    position: number,
-    target: Uint8Array,
-    offset: number,
-    length: number,
-  ): number {
+  read(directory: DiskDirectory, name: string, position: number, target: Uint8Array): number {
+    const { length } = target;
     assert(length <= READ_BYTES_MAX, `Cannot read ${length} bytes at once`);
     // A reader that starts over expects the file that has the name now.
     const isOpen = position > 0 && this.#openDirectory === directory && this.#openName === name;
@@ -56,7 +50,7 @@ export class FileReader implements DiskReader {
     }
     let done = 0;
     while (done < length) {
-      const got = fs.readSync(this.#fd, target, offset + done, length - done, position + done);
+      const got = fs.readSync(this.#fd, target, done, length - done, position + done);
       if (got === 0) break;
       done += got;
     }

@@ -36,9 +36,9 @@ it('sees neither later files nor appended bytes, before or after the zeros', () 
   assert.equal(frozen.sizeBytes('snap', 'snapshot.1'), 8);
   assert.equal(frozen.sizeBytes('log', 'log.3'), -1);
   const target = new Uint8Array(10);
-  assert.equal(frozen.read('log', 'log.1', 1, target, 0, 10), 2);
+  assert.equal(frozen.read('log', 'log.1', 1, target.subarray(0, 10)), 2);
   assert.equal(Buffer.from(target.subarray(0, 3)).toString('latin1'), 'bc\0');
-  assert.equal(frozen.read('log', 'log.1', 3, target, 0, 10), 0);
+  assert.equal(frozen.read('log', 'log.1', 3, target.subarray(0, 10)), 0);
   base.close();
 });
 
@@ -49,7 +49,7 @@ it('sees the old watermark, although it is overwritten in place', () => {
   const frozen = new FrozenReader(base, () => true);
   write('zabra.watermark', 'up to 9');
   const target = new Uint8Array(10);
-  assert.equal(frozen.read('log', 'zabra.watermark', 3, target, 0, 10), 4);
+  assert.equal(frozen.read('log', 'zabra.watermark', 3, target.subarray(0, 10)), 4);
   assert.equal(Buffer.from(target.subarray(0, 4)).toString(), 'to 3');
   base.close();
 });

@@ -66,21 +66,14 @@ export class FrozenReader implements DiskReader {
     return this.#sizes[directory].get(name) ?? -1;
   }
 
-  read(
-    directory: DiskDirectory,
-    name: string,
-    position: number,
-    target: Uint8Array,
-    offset: number,
-    length: number,
-  ): number {
-    const count = Math.min(length, this.sizeBytes(directory, name) - position);
+  read(directory: DiskDirectory, name: string, position: number, target: Uint8Array): number {
+    const count = Math.min(target.length, this.sizeBytes(directory, name) - position);
     if (count <= 0) return 0;
     const copy = this.#copies.get(`${directory} ${name}`);
     if (copy === undefined) {
-      return this.#base.read(directory, name, position, target, offset, count);
+      return this.#base.read(directory, name, position, target.subarray(0, count));
     }
-    target.set(copy.subarray(position, position + count), offset);
+    target.set(copy.subarray(position, position + count));
     return count;
   }
 
@@ -89,7 +82,7 @@ export class FrozenReader implements DiskReader {
     const chunk = new Uint8Array(CHUNK_BYTES);
     for (let end = size; end > 0; ) {
       const start = Math.max(0, end - CHUNK_BYTES);
-      const got = this.#base.read('log', name, start, chunk, 0, end - start);
+      const got = this.#base.read('log', name, start, chunk.subarray(0, end - start));
       const last = chunk.subarray(0, got).findLastIndex((byte) => byte !== 0);
       if (last >= 0) return start + last + 1;
       end = start;
@@ -101,6 +94,6 @@ export class FrozenReader implements DiskReader {
 /** Copies a small file; empty if it does not exist. */
 function copyOf(base: DiskReader, directory: DiskDirectory, name: string): Uint8Array {
   const bytes = new Uint8Array(Math.max(0, base.sizeBytes(directory, name)));
-  if (bytes.length > 0) base.read(directory, name, 0, bytes, 0, bytes.length);
+  if (bytes.length > 0) base.read(directory, name, 0, bytes);
   return bytes;
 }

@@ -24,7 +24,7 @@ afterEach(() => fs.rmSync(root, { recursive: true }));
 
 function text(directory: 'log' | 'snap', name: string): string {
   const target = new Uint8Array(100);
-  const count = disk.read(directory, name, 0, target, 0, target.length);
+  const count = disk.read(directory, name, 0, target);
   return Buffer.from(target.subarray(0, count)).toString();
 }
 

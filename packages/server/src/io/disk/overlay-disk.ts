@@ -73,24 +73,17 @@ export class OverlayDisk implements DiskReader {
     return file === null ? -1 : file.length;
   }
 
-  read(
-    directory: DiskDirectory,
-    name: string,
-    position: number,
-    target: Uint8Array,
-    offset: number,
-    length: number,
-  ): number {
+  read(directory: DiskDirectory, name: string, position: number, target: Uint8Array): number {
     const file = this.#overlays[directory].get(name);
     if (file === undefined) {
-      return this.#base.read(directory, name, position, target, offset, length);
+      return this.#base.read(directory, name, position, target);
     }
     assert(file !== null, `Cannot read "${name}": it was removed`);
-    const count = Math.max(0, Math.min(length, file.length - position));
+    const count = Math.max(0, Math.min(target.length, file.length - position));
     if (file.base !== null) {
-      return this.#base.read(directory, file.base, position, target, offset, count);
+      return this.#base.read(directory, file.base, position, target.subarray(0, count));
     }
-    target.set(file.bytes.subarray(position, position + count), offset);
+    target.set(file.bytes.subarray(position, position + count));
     return count;
   }
 
@@ -139,7 +132,7 @@ export class OverlayDisk implements DiskReader {
   }
 
   #readAll({ directory, name, position, target }: ReadFile): number {
-    return this.read(directory, name, position, target, 0, target.length);
+    return this.read(directory, name, position, target);
   }
 
   #find(directory: DiskDirectory, name: string): Overlaid {
@@ -159,7 +152,7 @@ export class OverlayDisk implements DiskReader {
     const end = pieces.reduce((sum, piece) => sum + piece.length, position);
     const bytes = new Uint8Array(Math.max(old, end, growToBytes));
     assert(bytes.length <= WRITTEN_BYTES_MAX, `The file "${name}" is too large for a dry run`);
-    if (old > 0) this.read(directory, name, 0, bytes, 0, old);
+    if (old > 0) this.read(directory, name, 0, bytes.subarray(0, old));
     let at = position;
     for (const piece of pieces) {
       bytes.set(piece, at);

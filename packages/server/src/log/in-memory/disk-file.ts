@@ -49,11 +49,11 @@ export class DiskFile {
   }
 
   /** As a process reads it; throws for an unreadable block. */
-  read(position: number, target: Uint8Array, offset: number, length: number): number {
-    const end = Math.min(position + length, this.visibleBytes);
+  read(position: number, target: Uint8Array): number {
+    const end = Math.min(position + target.length, this.visibleBytes);
     if (end <= position) return 0;
-    target.set(this.#bytes.subarray(position, end), offset);
-    this.damage?.applyTo(target.subarray(offset, offset + end - position), position);
+    target.set(this.#bytes.subarray(position, end));
+    this.damage?.applyTo(target.subarray(0, end - position), position);
     return end - position;
   }
 

@@ -30,7 +30,7 @@ export function copySnapshot(
     const size = work.sizeBytes('snap', name);
     for (let at = 0; at < size; at += CHUNK_BYTES) {
       const chunk = new Uint8Array(Math.min(CHUNK_BYTES, size - at));
-      work.read('snap', name, at, chunk, 0, chunk.length);
+      work.read('snap', name, at, chunk);
       check.push(chunk);
       file.append(chunk);
     }
@@ -53,7 +53,7 @@ export function hasLastSnapshot(work: DiskReader, archive: string, range: Range)
   if (zxid !== range.lastZxid || work.sizeBytes('snap', name) !== bytes) return false;
   if (!fs.existsSync(file)) return false;
   const [ours, theirs] = [Buffer.alloc(END_BYTES), Buffer.alloc(END_BYTES)];
-  work.read('snap', name, bytes - END_BYTES, theirs, 0, END_BYTES);
+  work.read('snap', name, bytes - END_BYTES, theirs);
   const fd = fs.openSync(file, 'r');
   try {
     fs.readSync(fd, ours, 0, END_BYTES, bytes - END_BYTES);

@@ -59,7 +59,7 @@ function namedByHand(reader: DiskReader, { snapNames, snapshots }: Survey): Name
     if (/\.snapshot(?:\.gz)?$/.test(name)) return true;
     const head = Buffer.alloc(4);
     const isShort = reader.sizeBytes('snap', name) < head.length;
-    if (!isShort) reader.read('snap', name, 0, head, 0, head.length);
+    if (!isShort) reader.read('snap', name, 0, head);
     // What it held cannot be known.
     if (name.endsWith('.gz') && head.readUInt16BE() !== GZIP_MAGIC) return true;
     if (isShort) return false;

@@ -211,10 +211,10 @@ export function durableReader(disk: SimDisk): DiskReader {
     list: (directory) => [...disk.durableFiles(directory).keys()],
     sizeBytes: (directory, name) =>
       disk.durableFiles(directory).get(name)?.durableContent().length ?? -1,
-    read: (directory, name, position, target, offset, length) => {
+    read: (directory, name, position, target) => {
       const content = disk.durableFiles(directory).get(name)?.durableContent();
-      const bytes = content?.subarray(position, position + length) ?? new Uint8Array(0);
-      target.set(bytes, offset);
+      const bytes = content?.subarray(position, position + target.length) ?? new Uint8Array(0);
+      target.set(bytes);
       return bytes.length;
     },
   };

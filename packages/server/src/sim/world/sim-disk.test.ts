@@ -54,7 +54,7 @@ class Bench {
     const size = this.reader.sizeBytes(directory, name);
     if (size < 0) return null;
     const target = new Uint8Array(size);
-    this.reader.read(directory, name, 0, target, 0, size);
+    this.reader.read(directory, name, 0, target.subarray(0, size));
     return target;
   }
 

@@ -99,8 +99,8 @@ export class SimDisk {
           (name) => this.#visible(directory, name) !== null,
         ),
       sizeBytes: (directory, name) => this.#visible(directory, name)?.visibleBytes ?? -1,
-      read: (directory, name, position, target, offset, length) =>
-        this.#visible(directory, name)?.read(position, target, offset, length) ?? 0,
+      read: (directory, name, position, target) =>
+        this.#visible(directory, name)?.read(position, target) ?? 0,
     };
   }
 
@@ -211,7 +211,7 @@ export class SimDisk {
     const file = this.#visible(directory, name);
     if (file === null) return `ENOENT: no such file, read "${name}"`;
     try {
-      request.bytesRead = file.read(position, target, 0, target.length);
+      request.bytesRead = file.read(position, target);
       return null;
     } catch (error) {
       return (error as Error).message;
