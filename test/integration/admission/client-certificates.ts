@@ -308,7 +308,7 @@ export const CLIENT_CERTIFICATES: Suite = {
     {
       rows: /PKCS12 with only a key/,
       reason:
-        'A truststore without a trusted certificate entry stops the start. Apache admits nobody ' +
+        'A server whose truststore has no trusted certificate does not start. Apache admits nobody ' +
         'either.',
     },
     {

@@ -58,7 +58,7 @@ describe('zabra k8s', { concurrency: 1 }, () => {
         );
       }
       const again = await k8s(ensemble, 'join', ...servers, '--line', ensemble.line(5));
-      assert.match(again.text, /^Server 5 is already a member, participant$/m);
+      assert.match(again.text, /^Server 5 is already a member, with the role participant$/m);
       const load = await DrillLoad.begin(ensemble.connectString(1, 2, 3));
       try {
         const shown = await k8s(ensemble, 'leave', ...servers, '--replicas', '3', '--dry-run');
@@ -155,7 +155,7 @@ describe('zabra k8s', { concurrency: 1 }, () => {
       await ensemble.leader(1, 3);
       const { code, text } = await k8s(ensemble, 'leave', ...servers, '--replicas', '2');
       assert.equal(code, 1);
-      assert.match(text, /Cannot remove server 3: of the 2 remaining voters, 1 serve/);
+      assert.match(text, /Cannot remove server 3: of the 2 remaining voters, 1 can serve clients/);
       assert.match(text, /server 2: 127\.0\.0\.1:\d+ does not answer srvr: .*REFUSED/);
       assert.doesNotMatch(text, /kubectl/);
       assert.deepEqual(await membersOf(ensemble.connectString(1)), ['1', '2', '3']);

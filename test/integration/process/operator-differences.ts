@@ -26,7 +26,7 @@ export const OPERATOR_DIFFERENCES: readonly Difference[] = [
   {
     lines: new RegExp(String.raw`${MONITOR}\w+_\d+_ack_latency`),
     what: '`mntr`, `monitor`: `..._ack_latency`',
-    why: 'Apache measures one write in 1000, Zabra each',
+    why: 'Apache measures one write in 1000, and Zabra measures every write',
   },
   {
     lines: new RegExp(String.raw`${MONITOR}\w+_zookeeper_write_per_namespace`),

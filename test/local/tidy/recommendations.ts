@@ -99,7 +99,7 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
   {
     section: '18',
     theirs: "keeps the server's watch when one watcher of a client is removed",
-    ours: 'asks the server to remove it with the last watcher of its path and type',
+    ours: 'removes the watch on the server with the last watcher of its path and type',
     test: [
       'packages/client/src/session/session-watches.test.ts',
       'RemoveWatchesRequest asks the server only for the last watcher of its path and type',

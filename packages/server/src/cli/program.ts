@@ -5,7 +5,7 @@
  */
 
 import process from 'node:process';
-import { Argument, Command } from 'commander';
+import { Argument, Command, Help } from 'commander';
 import { versionText } from '../host/version.ts';
 import { exitIfWaitingForKdc } from '../io/kerberos/kdc-waits.ts';
 import type { DoctorCommandOptions } from './doctor/doctor-main.ts';
@@ -71,7 +71,11 @@ export async function allCommands(): Promise<ReadonlyMap<string, Command>> {
 
 export function createProgram(): Command {
   const program = newCommand('zabra', 'A ZooKeeper-compatible distributed coordinator')
-    .configureHelp({ subcommandTerm: (command) => command.name() })
+    .configureHelp({
+      subcommandTerm: (command) => command.name(),
+      optionDescription: (option) =>
+        new Help().optionDescription(option).replace(', preset: ""', ''),
+    })
     .enablePositionalOptions()
     .option('-V, --version', 'Print the version')
     .exitOverride(exitAfterUsage);

@@ -136,7 +136,7 @@ function uncheckedOf(state: MemberState, isCompared: boolean): string[] {
       state.watchCount === null ? 'mntr is not allowed, or has failed' : 'its version is too old';
     parts.push(`damage on ${address}: ${isZabra ? silent : "Apache's servers do not report it"}`);
   } else if (integrity.scrubState !== 1) {
-    const why = integrity.scrubState === 0 ? 'is off' : 'cannot read all of them';
+    const why = integrity.scrubState === 0 ? 'is off' : 'cannot read some files';
     parts.push(`the files of ${address}: the scrub ${why}`);
   } else if (integrity.scrubPassCount === 0) {
     parts.push(`the files of ${address}: the scrub has not completed a pass yet`);

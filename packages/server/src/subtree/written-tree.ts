@@ -50,7 +50,7 @@ export class WrittenTree implements TreeSource {
     if (isCounter) {
       const counter = Number(/^\d{1,10}$/.exec(typeof value === 'string' ? value : '')?.[0]);
       if (!(counter <= COUNTER_MAX)) {
-        return `after "${path}" expected the next child's number, at most ${COUNTER_MAX}`;
+        return `after "${path}" expected the next sequence number, at most ${COUNTER_MAX}`;
       }
       index.set(id, Field.COUNTER, counter);
       return null;
@@ -109,7 +109,7 @@ function recordOf(value: Value): Buffer {
     value instanceof Map ? value : new Map([['data', value]]);
   const unknown = [...fields.keys()].find((name) => !FIELDS.includes(name));
   if (unknown !== undefined) {
-    throw new Error(`"${unknown}" is not known, expected ${FIELDS.join(', ')}`);
+    throw new Error(`"${unknown}" is an unknown field, expected ${FIELDS.join(', ')}`);
   }
   const data = fields.get('data');
   const facts: Facts = {

@@ -116,7 +116,7 @@ it('reports what it could not check', () => {
   const evaluation = evaluate(states);
   assert.deepEqual(JSON.parse(statusJson(states, evaluation)).unchecked, [
     "damage on zk1:2181: Apache's servers do not report it",
-    'the files of zk3:2181: the scrub cannot read all of them',
+    'the files of zk3:2181: the scrub cannot read some files',
     'the data of zk3:2181: no other member has a digest at the same zxid',
     'damage on zk4:2181: mntr is not allowed, or has failed',
   ]);

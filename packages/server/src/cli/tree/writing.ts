@@ -140,9 +140,7 @@ export async function copyOnce(
   const onOpen = (path: string): void => {
     const what = `znodes such as "${path}" are unprotected until their children are copied`;
     if (!isWarned)
-      say(
-        `Warning: without a login, ${what}. To avoid this, add --auth with any digest login\n`,
-      );
+      say(`Warning: without a login, ${what}. To avoid this, add --auth with any digest login\n`);
     isWarned = true;
   };
   const copying = new TreeCopy({

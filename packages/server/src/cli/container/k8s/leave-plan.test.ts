@@ -64,14 +64,14 @@ describe('checkLeaving', () => {
       [1, 2, 3],
       { 1: 9, 2: -1, 3: 9 },
       3,
-      /of the 2 remaining voters, 1 serve, .*server 2: nobody answers/,
+      /of the 2 remaining voters, 1 can serve clients, .*server 2: nobody answers/,
     ],
     [
       'too few of the rest',
       [1, 2, 3, 4, 5],
       { 1: 9, 2: -1, 3: -1, 4: 9, 5: 9 },
       5,
-      /2 serve, which is not a quorum/,
+      /2 can serve clients, which is not a quorum/,
     ],
     ['it is the last one', [1], { 1: 9 }, 1, /no voter would remain/],
   ];
@@ -86,7 +86,7 @@ describe('checkLeaving', () => {
   it('does not count observers', () => {
     const config = configOf([1, 2, 3], [4, 5]);
     const states = statesOf({ 1: 9, 2: -1, 3: 9, 4: 9, 5: 9 });
-    assert.match(String(checkLeaving(config, 3, states).refusal), /1 serve/);
+    assert.match(String(checkLeaving(config, 3, states).refusal), /1 can serve/);
     assert.equal(checkLeaving(config, 5, states).refusal, null);
   });
 });

@@ -53,7 +53,7 @@ export function checkLeaving(config: EnsembleConfig, sid: number, states: Member
   const reasons = missing.map((voter) => `server ${voter}: ${states.get(voter)?.reason ?? '?'}`);
   const refusal =
     `Cannot remove server ${sid}: of the ${voters.length} remaining voters, ${serving.length} ` +
-    `serve, which is not a quorum. ${reasons.join('. ')}. Start these servers first`;
+    `can serve clients, which is not a quorum. ${reasons.join('. ')}. Start these servers first`;
   return { ...verdict, refusal };
 }
 

@@ -110,7 +110,7 @@ export async function join(
   let config = await view.config();
   const present = find(config);
   if (present !== undefined) {
-    say(`Server ${id} is already a member, ${present.role}`);
+    say(`Server ${id} is already a member, with the role ${present.role}`);
     return;
   }
   say(`Adding ${line}`);
