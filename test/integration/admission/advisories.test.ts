@@ -34,7 +34,7 @@ test('CVE-2025-58457: snapshot and restore need every permission on the root', (
   expectRows(/snapshot, root of alice, her password$/, 1, 'admitted');
 });
 
-test('CVE-2024-51504: the AdminServer takes the address only from the connection', () => {
+test('CVE-2024-51504: the AdminServer takes the client address only from the connection', () => {
   expectRows(/root of another address/, 2, 'refused');
   expectRows(/root of this address$/, 1, 'admitted');
 });

@@ -186,7 +186,7 @@ for (const kind of ['zabra', 'apache-3.8.0'] as const) {
       }
     });
 
-    it('says which views need Zabra', async () => {
+    it('reports which views require Zabra', async () => {
       const visitor = await running.visitor();
       const notes = await waitFor('a poll', 20_000, async () => {
         const { members, notes: ofEnsemble } = await visitor.call('ensemble', {});

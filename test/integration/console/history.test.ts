@@ -205,7 +205,7 @@ it('lists every change in a scheduled backup, and undoes a recursive deletion', 
   );
 });
 
-it('restores deletions beside other writers, open ACLs, and nothing of unknown ACL', async () => {
+it('restores deletions despite other writers, and open ACLs; refuses unknown ACLs', async () => {
   await TestEnsemble.run({ kinds: ['zabra'] }, async (ensemble) => {
     await ensemble.start();
     const servers = ensemble.connectString;

@@ -52,7 +52,7 @@ it('serves the page at the address that each documented command prints', async (
   });
 });
 
-it('starts beside a local ensemble, also if its port is taken', async (test) => {
+it('starts with a local ensemble, even if the console port is in use', async (test) => {
   const data = makeDirectory();
   let port = 20_000 + (process.pid % 5000);
   while ((await findTakenPort(makePlan(data, port, 1))) !== null) port++;

@@ -111,7 +111,7 @@ it('keeps 64-bit numbers and the compression through an edit by keyboard', async
   assert.equal(gunzipSync(data ?? '').toString(), json.replace('false', 'true'));
 });
 
-it('refuses to expand a value past the limit, and says so', async () => {
+it('refuses to expand a value past the limit, and reports the refusal', async () => {
   await zk.create('/bomb', gzipSync(Buffer.alloc(100 << 20)));
   const page = await open('/tree/bomb');
   await page.getByText('Cannot expand this gzip value: it expands to more than 8.0 MiB').waitFor();
@@ -142,7 +142,7 @@ it('saves the first of two conflicting edits, and keeps the second as a draft', 
   await waitFor('the second edit', 30_000, async () => (await getText(zk, '/shared')) === 'edit 1');
 });
 
-it('deletes a subtree after showing its size, and brings it back', async () => {
+it('deletes a subtree after showing its size, and restores it', async () => {
   await zk.create('/app', 'top');
   await zk.create('/app/deep');
   await Promise.all(Array.from({ length: 500 }, (_, n) => zk.create(`/app/deep/${n}`, `v${n}`)));
@@ -238,7 +238,7 @@ it('finds who holds a Curator lock, and who waits', async (test) => {
   await (await waiting).release();
 });
 
-it('finds the client that floods', async () => {
+it('identifies the client that floods the server', async () => {
   await zk.create('/hot');
   const auth = [{ scheme: 'digest', auth: 'flooder:pw' }];
   const flooder = await connect(ensemble.connectString, { auth });
@@ -257,7 +257,7 @@ it('finds the client that floods', async () => {
   }
 });
 
-it('shows the death of the leader on the timeline, and works without a quorum', async () => {
+it('shows a leader failure on the timeline, and works without a quorum', async () => {
   const page = await open('/ensemble');
   await page.getByText('3 of 3 serving').waitFor();
   const leader = await ensemble.leader();

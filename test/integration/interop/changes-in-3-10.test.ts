@@ -43,7 +43,7 @@ describe('Apache ZooKeeper 3.10.0', { concurrency: 1 }, () => {
     return servers.seenBy(kind, calls);
   };
 
-  it('tells a client that comes back nothing of what it may not read, and so do we', async () => {
+  it('sends a reconnecting client no events for unreadable znodes, as does Zabra', async () => {
     const fields: Field[] = [{ t: 'zxid', v: 1000 }, paths('$/a'), paths('$/a'), paths('$/a')];
     const calls = [
       create('$/a'),
@@ -61,7 +61,7 @@ describe('Apache ZooKeeper 3.10.0', { concurrency: 1 }, () => {
     }
   });
 
-  it('refuses a quota that nobody could read, or of no path, and so do we', async () => {
+  it('rejects a quota that is malformed or has no path, as does Zabra', async () => {
     const calls = [
       create('/zookeeper/quota$', ''),
       create('/zookeeper/quota$/zookeeper_limits', 'nonsense'),
@@ -75,7 +75,7 @@ describe('Apache ZooKeeper 3.10.0', { concurrency: 1 }, () => {
     assert.deepEqual(await codesOf('zabra'), ['0', '-8', '-8']);
   });
 
-  it('leaves out the version that means any, and so do we', async () => {
+  it('skips the wildcard version -1 when a version wraps around, as does Zabra', async () => {
     const write: Call = {
       opcode: OpCode.setData,
       fields: [path(WRITTEN), { t: 'data', v: 'x' }, int(-2)],
@@ -85,14 +85,14 @@ describe('Apache ZooKeeper 3.10.0', { concurrency: 1 }, () => {
     assert.deepEqual(versions, ['-1', '0', '0']);
   });
 
-  it('judges a write by an ACL that is on its way, as we always did', async () => {
+  it('checks a write against a pending ACL change, as Zabra always has', async () => {
     for (const kind of [NEW, 'zabra'] as const) {
       const seen = await seenBy(kind, create('$/a'), setAcl('$/a', Perms.READ), create('$/a/b'));
       assert.match(seen, /#2 create .* err -102/);
     }
   });
 
-  it('refuses more than 1000 reads in one request, which we answer as 3.9.5 does', async () => {
+  it('rejects a multiRead of more than 1000 reads, which Zabra and 3.9.5 accept', async () => {
     const one = [int(OpCode.getData), bool(false), int(-1), path('$'), bool(false)];
     const fields = [
       ...Array.from({ length: MANY_READS }, () => one).flat(),
@@ -107,14 +107,14 @@ describe('Apache ZooKeeper 3.10.0', { concurrency: 1 }, () => {
     }
   });
 
-  it('hangs up on a client that asks for deleteContainer, where we answer first', async () => {
+  it('disconnects on deleteContainer without a reply, while Zabra replies first', async () => {
     const remove = { opcode: OpCode.deleteContainer, fields: [path('$')] };
     assert.match(await seenBy(OLD, remove), /deleteContainer .* err 0/);
     assert.match(await seenBy(NEW, remove), /^connected.*\nclosed$/);
     assert.match(await seenBy('zabra', remove), /deleteContainer .* err -6\nclosed$/);
   });
 
-  it('takes away containers that never had a child, which we keep as 3.9.5 does', async () => {
+  it('deletes containers that never had a child, which Zabra and 3.9.5 keep', async () => {
     const look = { opcode: OpCode.exists, fields: [path(UNUSED), bool(false)] };
     await waitFor('the container to go', 30_000, async () =>
       /exists .* err -101/.test(await seenBy(NEW, look)),
@@ -124,7 +124,7 @@ describe('Apache ZooKeeper 3.10.0', { concurrency: 1 }, () => {
     }
   });
 
-  it('lets nobody in by DIGEST-MD5 unless it is told to, where we do as 3.9.5 does', async () => {
+  it('refuses DIGEST-MD5 logins by default, which Zabra and 3.9.5 accept', async () => {
     for (const kind of KINDS) {
       const login = connect(`127.0.0.1:${servers.portOf(kind)}`, { sasl: BOB });
       if (kind === NEW) {
@@ -138,7 +138,7 @@ describe('Apache ZooKeeper 3.10.0', { concurrency: 1 }, () => {
     }
   });
 
-  it('counts requests by operation, and so do we', async () => {
+  it('counts requests by operation, as does Zabra', async () => {
     const said = await Promise.all(KINDS.map((kind) => askWord(servers.portOf(kind), 'mntr')));
     const counts = said.map((text) => text.match(/^zk_op_count_\w+\t/gm)?.length ?? 0);
     assert.deepEqual(counts, [0, 24, 24]);

@@ -254,7 +254,7 @@ describe('Kerberos in the shell and the tools', () => {
     await session.ends(0, /no ticket within 2000 ms\. Connecting without SASL/);
   });
 
-  it('a login of java.env at a server without SASL is a warning', async () => {
+  it('a login from java.env to a server without SASL causes a warning', async () => {
     const words = ['-waitforconnection', 'ls', '/'];
     const session = shell(portOf('plain zabra'), sharedLogin(keytab()), ...words);
     await session.ends(0, /offers no SASL.*Connecting without SASL/);

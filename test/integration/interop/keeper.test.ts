@@ -68,7 +68,7 @@ async function runClickHouse(ensemble: TestEnsemble): Promise<ReadonlyMap<string
 
 const ZABRA: readonly ServerKind[] = ['zabra', 'zabra', 'zabra'];
 
-describe('ClickHouse against three of our servers', { concurrency: 1 }, () => {
+describe('ClickHouse against three Zabra servers', { concurrency: 1 }, () => {
   it('detects and uses enabled extensions, and survives a leader failure', async () => {
     await TestEnsemble.run({ kinds: ZABRA, extra: [ON] }, async (ensemble) => {
       await ensemble.start();

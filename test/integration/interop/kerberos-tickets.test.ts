@@ -92,7 +92,7 @@ describe('Kerberos tickets of a member', () => {
     await waitFor('a login', DEADLINE_MS, async () => (await logIn()) === OWN_NAME);
   });
 
-  it('uses a valid ticket while its renewal waits, and names the KDC without one', async () => {
+  it('uses a valid ticket during a stalled renewal; without one, reports a KDC error', async () => {
     assert.equal(await logIn(), OWN_NAME);
     isSilent = true;
     await waitFor('the renewal', DEADLINE_MS, () => held.length > 0);

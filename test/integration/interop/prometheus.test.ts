@@ -137,7 +137,7 @@ it('the certificate alerts fire 30 and 3 days ahead, and never without TLS', (te
   assert.match(execFileSync('promtool', ['test', 'rules', file], { encoding: 'utf8' }), /SUCCESS/);
 });
 
-it('damage, divergence and near limits fire alerts of their severity', (test) => {
+it('corruption, divergence and near limits fire alerts of the right severity', (test) => {
   const directory = mkdtempSync(join(tmpdir(), 'zabra-rules-'));
   test.after(() => rmSync(directory, { recursive: true }));
   const rows = [

@@ -48,8 +48,8 @@ function reignsOf(server: ServerProcess): number {
   return [...server.log().matchAll(/Leaving LEADING/g)].length;
 }
 
-describe('scenarios with Apache, one leader for all of them', { concurrency: 1 }, () => {
-  it('S6, S7, S15: a server of 3.8.0 joins under load, and its leader stays', async () => {
+describe('scenarios with Apache, where the leader does not change', { concurrency: 1 }, () => {
+  it('S6, S7, S15: a 3.8.0 server joins under load without a leader change', async () => {
     const kinds = ['apache-3.8.0', 'zabra', 'zabra'] as const;
     await MixedEnsemble.run({ kinds, leader: 3 }, async (ensemble) => {
       const [first, second, third] = [1, 2, 3].map((sid) => ensemble.server(sid));
@@ -84,7 +84,7 @@ describe('scenarios with Apache, one leader for all of them', { concurrency: 1 }
     });
   });
 
-  it('S19, S20: garbage and late joiners find the leader where it is', async () => {
+  it('S19, S20: garbage on election ports and late joiners cause no leader change', async () => {
     const kinds = ['zabra', APACHE, 'zabra'] as const;
     await MixedEnsemble.run({ kinds, leader: 3 }, async (ensemble) => {
       const before = reignsOf(ensemble.server(3));
@@ -107,7 +107,7 @@ describe('scenarios with Apache, one leader for all of them', { concurrency: 1 }
 });
 
 describe('scenarios with Apache, where the leader changes', { concurrency: 1 }, () => {
-  it('S8: whose leader dies under load ends with what the others have', async () => {
+  it('S8: all members converge after the leader is killed under load', async () => {
     const kinds = ['zabra', 'zabra', APACHE] as const;
     await MixedEnsemble.run({ kinds, leader: 3 }, async (ensemble) => {
       await ensemble.writeThroughAll();
@@ -128,7 +128,7 @@ describe('scenarios with Apache, where the leader changes', { concurrency: 1 }, 
     });
   });
 
-  it('S9: a server of 3.9.5 that had another history leads, and nobody gets that', async () => {
+  it('S9: a 3.9.5 server that becomes leader does not spread its discarded history', async () => {
     const kinds = ['zabra', 'zabra', APACHE] as const;
     await MixedEnsemble.run({ kinds, leader: 3 }, async (ensemble) => {
       await ensemble.writeThroughAll();
@@ -146,7 +146,7 @@ describe('scenarios with Apache, where the leader changes', { concurrency: 1 }, 
     });
   });
 
-  it('S14: what came from a leader of 3.9.5 is passed on to another server of 3.9.5', async () => {
+  it('S14: transactions from a 3.9.5 leader are passed on to another 3.9.5 server', async () => {
     const kinds = [APACHE, 'zabra', APACHE] as const;
     await MixedEnsemble.run({ kinds, leader: 3 }, async (ensemble) => {
       const [first, second] = [ensemble.server(1), ensemble.server(2)];
@@ -164,7 +164,7 @@ describe('scenarios with Apache, where the leader changes', { concurrency: 1 }, 
     });
   });
 
-  it('S16: a server of 3.9.5 that served readers alone has nothing of its own', async () => {
+  it('S16: a 3.9.5 server rejoins from read-only mode without diverging', async () => {
     const environment = { JDK_JAVA_OPTIONS: '-Dreadonlymode.enabled=true' };
     const kinds = [APACHE, 'zabra', 'zabra'] as const;
     const extra = ['localSessionsEnabled=true', 'localSessionsUpgradingEnabled=true'];
@@ -187,7 +187,7 @@ describe('scenarios with Apache, where the leader changes', { concurrency: 1 }, 
     });
   });
 
-  it('S18: a server of 3.9.5 that does not answer holds up no election', async () => {
+  it('S18: an unresponsive 3.9.5 server does not delay an election', async () => {
     const kinds = [APACHE, 'zabra', 'zabra'] as const;
     await MixedEnsemble.run({ kinds, leader: 3 }, async (ensemble) => {
       await ensemble.writeThroughAll();

@@ -15,7 +15,7 @@ import { MixedEnsemble } from './mixed-ensemble.ts';
 describe('a client address for TLS', () => {
   const keys = new QuorumKeys();
 
-  it('reaches a member of ours by a reconfiguration of 3.10.0', async (t) => {
+  it('is assigned to a Zabra member by a reconfiguration on a 3.10.0 leader', async (t) => {
     t.after(() => keys.end());
     const stores = keys.tls().map((line) => line.replace('ssl.quorum.', 'ssl.'));
     const extra = ['reconfigEnabled=true', 'skipACL=yes', ...stores];

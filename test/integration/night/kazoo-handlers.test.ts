@@ -5,5 +5,5 @@ import { KAZOO_HANDLERS } from '../third-party/kazoo-suite.ts';
 import { assertAsRecorded } from '../third-party/suite.ts';
 
 describe("kazoo's own tests over gevent and eventlet", () => {
-  it('pass on our server where they pass on Apache', () => assertAsRecorded(KAZOO_HANDLERS));
+  it('pass on Zabra if they pass on Apache', () => assertAsRecorded(KAZOO_HANDLERS));
 });

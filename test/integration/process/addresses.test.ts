@@ -31,7 +31,7 @@ async function assertWorks(ensemble: TestEnsemble): Promise<void> {
   });
 }
 
-describe('members whose names appear later', { concurrency: 1 }, () => {
+describe('members whose names resolve only later', { concurrency: 1 }, () => {
   it('wait for each other, and find a member whose address has changed', async () => {
     const hostsOf = (sid: number) => [`member-${sid}.test`];
     await TestEnsemble.run({ kinds: ZABRA, hostsOf }, async (ensemble) => {

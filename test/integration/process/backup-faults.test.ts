@@ -271,7 +271,7 @@ it('a schedule starts over when the ensemble is replaced by one with lower zxids
     },
   ));
 
-it('the directory of a schedule of 0.2.0 is read, and kept when it is continued', () =>
+it('a schedule directory from 0.2.0 is readable, and kept when the schedule resumes', () =>
   withServer(
     () => [],
     async (ensemble, client) => {

@@ -9,7 +9,7 @@ import { TestEnsemble } from './ensemble.ts';
 import { zabra } from './recover-command.ts';
 import { waitFor } from './wait-for.ts';
 
-it('distinguishes a rebuilt ensemble from an old one whose zxid grew by sessions', () =>
+it('distinguishes a rebuilt ensemble from an old one with a higher zxid due to sessions', () =>
   withServer(
     () => [],
     async (old, oldClient, oldHome) => {

@@ -83,7 +83,7 @@ describe('an ensemble of three processes', { concurrency: 1 }, () => {
 });
 
 describe('three processes under maximum-size writes', { concurrency: 1 }, () => {
-  it('accept more at once than the queue for a member holds, and lose no member', async () => {
+  it('accept a burst larger than the send queue of a member, and lose no member', async () => {
     const count = 90;
     await withEnsemble(
       async (ensemble) => {

@@ -195,7 +195,7 @@ describe('leadership moves among three servers that keep running', { concurrency
     });
   }
 
-  it('not if the word is disabled: the command reports what is missing', async () => {
+  it('fails if the four-letter word is disabled, and the command reports why', async () => {
     await underLoad(
       async ({ ensemble, leader, guest }) => {
         const { code, text } = await zabra('hand-over', `127.0.0.1:${leader.clientPort}`);

@@ -100,7 +100,7 @@ it('every member of three supports the extensions, also after a leader failure',
   });
 });
 
-it('a server without the extensions closes on them, but reads a log that has them', async () => {
+it('without the extensions, a server disconnects on them but reads a log with them', async () => {
   await withEnsemble(1, ON, async (ensemble) => {
     const [server] = ensemble.servers as [ServerProcess];
     await using zk = await to(server);

@@ -81,7 +81,7 @@ describe('one pod', { concurrency: 1 }, () => {
     });
   });
 
-  it('K1: opens no plain port, although its line in the member list gets one', async () => {
+  it('K1: opens no plaintext port, even if a reconfiguration assigns it one', async () => {
     await withPods(1, async ([pod]) => {
       assert.ok(pod !== undefined);
       const [plain] = await freePorts(1);

@@ -160,7 +160,7 @@ describe('security between three servers', { concurrency: 1 }, () => {
     });
   }
 
-  it('a server that is in no list does not raise the epoch', async () => {
+  it('a server that is not in the configuration cannot raise the epoch', async () => {
     await withEnsemble(
       () => [],
       async (ensemble) => {

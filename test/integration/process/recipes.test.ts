@@ -181,7 +181,7 @@ describe('recipes', () => {
     await zk.close();
   });
 
-  it('one of the candidates leads, and the next one after it', async () => {
+  it('candidates become leader one after another', async () => {
     const led: string[] = [];
     let first: readonly string[] = [];
     const run = async (index: number): Promise<void> => {

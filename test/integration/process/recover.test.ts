@@ -67,7 +67,7 @@ function logSince(server: ServerProcess, length: number): string {
 }
 
 describe('a server whose two peers are permanently lost', { concurrency: 1 }, () => {
-  it('continues alone, closes the sessions, and an old member serves no clients', async () => {
+  it('runs as the only member, closes sessions, and an old member serves no clients', async () => {
     await withThree(async (ensemble, [first, second, third]) => {
       const client = await connect(ensemble.connectString, {
         sessionTimeoutMs: SESSION_TIMEOUT_MS,

@@ -47,7 +47,7 @@ it('an expiring quorum certificate shows in the log and a metric until it is ren
   });
 });
 
-it('an AdminServer on all addresses warns of an open root, and only of that', async () => {
+it('an AdminServer on all addresses warns only if the root ACL is open', async () => {
   await TestEnsemble.run({ kinds: ['zabra'], withAdmin: true }, async (ensemble) => {
     const [server] = ensemble.servers;
     const warnings = (): number => server?.log().split('Anyone who reaches the Admin').length ?? 0;

@@ -16,7 +16,7 @@ import { longestGapMs, Writer } from './writer.ts';
 const RESUME_MS_MAX = 6000;
 const WRITES = 50;
 
-it('a leader that goes silent is replaced long before syncLimit, and comes back', async () => {
+it('a silent leader is replaced long before syncLimit, and later rejoins', async () => {
   const ensemble = await TestEnsemble.create({ kinds: ['zabra', 'zabra', 'zabra'] });
   let failed = true;
   try {

@@ -121,7 +121,7 @@ export function diskContract(name: string, makeDisk: () => Promise<DiskOnTrial>)
 }
 
 function creates(trial: () => Trial): void {
-  it('create makes a file of the bytes, then zeros up to the preallocated size', async () => {
+  it('create writes the given bytes, then zeros up to the preallocated size', async () => {
     const preallocateBytes = 16;
     await trial().done({
       kind: 'create',
@@ -142,7 +142,7 @@ function creates(trial: () => Trial): void {
     assert.deepEqual(trial().contents('snap', 'b'), []);
   });
 
-  it('create overwrites a file of the same name and leaves nothing of it', async () => {
+  it('create completely replaces an existing file of the same name', async () => {
     const made = { kind: 'create', directory: 'log', name: 'log.1' } as const;
     await trial().done({ ...made, preallocateBytes: 8, bytes: bytes(9, 9, 9, 9, 9) });
     await trial().done({ ...made, preallocateBytes: 4, bytes: bytes(1) });
@@ -159,7 +159,7 @@ async function withFile(trial: Trial, preallocateBytes: number): Promise<Trial> 
 }
 
 function writes(trial: () => Trial): void {
-  it('write puts the pieces one after another at the position', async () => {
+  it('write stores its buffers consecutively at the given position', async () => {
     const t = await withFile(trial(), 8);
     await t.done({
       ...WRITE,
@@ -172,13 +172,13 @@ function writes(trial: () => Trial): void {
 }
 
 function longerWrites(trial: () => Trial): void {
-  it('write grows the file first, with zeros', async () => {
+  it('write first extends the file with zeros', async () => {
     const t = await withFile(trial(), 4);
     await t.done({ ...WRITE, position: 3, growToBytes: 8, pieces: [bytes(1, 2)] });
     assert.deepEqual(t.contents('log', 'log.1'), [7, 0, 0, 1, 2, 0, 0, 0]);
   });
 
-  it('write beyond the end makes the file as long as it takes', async () => {
+  it('write beyond the end extends the file as needed', async () => {
     const t = await withFile(trial(), 0);
     await t.done({ ...WRITE, position: 3, growToBytes: 0, pieces: [bytes(1, 2)] });
     assert.deepEqual(t.contents('log', 'log.1'), [7, 0, 0, 1, 2]);
@@ -194,7 +194,7 @@ function longerWrites(trial: () => Trial): void {
 }
 
 function cutsAndRefusals(trial: () => Trial): void {
-  it('truncate cuts the file, and a write after it finds zeros behind the cut', async () => {
+  it('truncate shortens the file, and a later write leaves zeros in the gap', async () => {
     const t = await withFile(trial(), 0);
     await t.done({ ...WRITE, position: 1, growToBytes: 0, pieces: [bytes(1, 2, 3, 4)] });
     await t.done({ kind: 'truncate', directory: 'log', name: 'log.1', bytes: 2 });
@@ -221,7 +221,7 @@ function cutsAndRefusals(trial: () => Trial): void {
 }
 
 function replaces(trial: () => Trial): void {
-  it('replace makes a small file, then changes it, and leaves no other file', async () => {
+  it('replace creates a small file, then updates it, and leaves no other file', async () => {
     const replace = { kind: 'replace', directory: 'snap', name: 'currentEpoch' } as const;
     await trial().done({ ...replace, bytes: bytes(49, 50) });
     assert.deepEqual(trial().contents('snap', 'currentEpoch'), [49, 50]);
@@ -230,7 +230,7 @@ function replaces(trial: () => Trial): void {
     assert.deepEqual(trial().names('snap'), ['currentEpoch']);
   });
 
-  it('finish gives a file written in parts its name, over an older one of that name', async () => {
+  it('finish renames a file written in parts, replacing any file of that name', async () => {
     const create = { kind: 'create', directory: 'snap', preallocateBytes: 0 } as const;
     await trial().done({ ...create, name: 'snapshot.5', bytes: bytes(9, 9, 9, 9) });
     await trial().done({ ...create, name: 'part', bytes: bytes(1) });
@@ -250,7 +250,7 @@ function replaces(trial: () => Trial): void {
 }
 
 function removes(trial: () => Trial): void {
-  it('remove takes away the files it names and does not mind missing ones', async () => {
+  it('remove deletes the named files and ignores missing ones', async () => {
     const create = { kind: 'create', directory: 'log', preallocateBytes: 0 } as const;
     for (const name of ['a', 'b', 'c']) await trial().done({ ...create, name, bytes: bytes(1) });
     await trial().done({ kind: 'remove', directory: 'log', names: ['a', 'absent', 'c'] });
@@ -305,7 +305,7 @@ function orders(trial: () => Trial): void {
     assert.equal(arrived.length, 12);
   });
 
-  it('keeps all that has completed when the process ends and another one opens it', async () => {
+  it('preserves all completed requests across a process restart', async () => {
     const created = { directory: 'log', name: 'log.1', preallocateBytes: 4 } as const;
     await trial().done({ ...created, kind: 'create', bytes: bytes(1, 2) });
     await trial().done({ kind: 'replace', directory: 'snap', name: 'e', bytes: bytes(5) });
@@ -318,7 +318,7 @@ function orders(trial: () => Trial): void {
 }
 
 function reads(trial: () => Trial): void {
-  it('reads at a position into a target at an offset, no further than the end', async () => {
+  it('reads from a file position into a buffer offset, up to the end of the file', async () => {
     const created = { kind: 'create', directory: 'log', name: 'log.1' } as const;
     await trial().done({ ...created, preallocateBytes: 0, bytes: bytes(1, 2, 3, 4, 5) });
     const { reader } = trial().disk;
@@ -331,7 +331,7 @@ function reads(trial: () => Trial): void {
     assert.equal(reader.read('log', 'log.1', 50, target.subarray(0, 6)), 0);
   });
 
-  it('gives -1 for the size of a file that is not there, and its names without order', async () => {
+  it('reports size -1 for a missing file, and lists file names in any order', async () => {
     assert.equal(trial().disk.reader.sizeBytes('log', 'absent'), -1);
     assert.deepEqual(trial().names('log'), []);
     const create = { kind: 'create', directory: 'log', preallocateBytes: 0 } as const;
@@ -342,7 +342,7 @@ function reads(trial: () => Trial): void {
 }
 
 function askedReads(trial: () => Trial): void {
-  it('reads what is asked for as far as the file goes', async () => {
+  it('reads the requested range, up to the end of the file', async () => {
     const created = { kind: 'create', directory: 'log', name: 'log.1' } as const;
     await trial().done({ ...created, preallocateBytes: 0, bytes: bytes(1, 2, 3, 4, 5) });
     const rows: [at: number, count: number, target: number[], bytesRead: number][] = [
@@ -359,7 +359,7 @@ function askedReads(trial: () => Trial): void {
     }
   });
 
-  it('reads what completed writes left', async () => {
+  it('reads the data of completed writes', async () => {
     const created = { kind: 'create', directory: 'log', name: 'log.1' } as const;
     await trial().done({ ...created, preallocateBytes: 4096, bytes: bytes(1) });
     const write = { kind: 'write', directory: 'log', name: 'log.1', growToBytes: 0 } as const;
@@ -374,7 +374,7 @@ function askedReads(trial: () => Trial): void {
     assert.deepEqual(await found(), [1, 2, 3, 4, 5, 6]);
   });
 
-  it('reads the same past the page cache, up to the end of the file', async () => {
+  it('reads the same data when bypassing the page cache, up to the end of the file', async () => {
     const created = { kind: 'create', directory: 'log', name: 'log.1' } as const;
     await trial().done({ ...created, preallocateBytes: 5000, bytes: bytes(1, 2) });
     const first = await trial().read('log', 'log.1', 0, 4096, true);
@@ -383,7 +383,7 @@ function askedReads(trial: () => Trial): void {
     assert.equal((await trial().read('log', 'log.1', 8192, 4096, true)).bytesRead, 0);
   });
 
-  it('refuses to read a file that is not there, and goes on', async () => {
+  it('fails to read a missing file, and continues with later requests', async () => {
     const target = new Uint8Array(4);
     const absent = { kind: 'read', directory: 'log', name: 'log.9', position: 0 } as const;
     await trial().refused({ ...absent, target, isUncached: false, bytesRead: 0 });

@@ -8,7 +8,7 @@ import { zabra } from '../../integration/process/recover-command.ts';
 import { ManifestSet, serverOf } from './manifest-set.ts';
 import { goldenFile, RENDERINGS } from './renderings.ts';
 
-describe('the images of containers', () => {
+describe('container images', () => {
   it('are those of this version', () => {
     for (const rendering of RENDERINGS) {
       for (const set of new ManifestSet(goldenFile(rendering)).statefulSets) {
@@ -18,7 +18,7 @@ describe('the images of containers', () => {
   });
 });
 
-describe('the commands of containers', () => {
+describe('container commands', () => {
   it('use only options that exist', async () => {
     const seen = new Set<string>();
     for (const rendering of RENDERINGS) {

@@ -24,11 +24,11 @@ for (const [name, file] of [['tutorial', TUTORIAL] as const, ...NAMED]) {
     });
     it('select pods that exist', () => checkSelectors(manifests));
     it('name ports that exist', () => checkPorts(manifests));
-    it('have a headless service and a budget for each set', () => checkCompany(manifests));
+    it('have a headless service and disruption budget for each set', () => checkCompany(manifests));
     it('mount volumes that exist', () => checkVolumes(manifests));
     if (name !== 'tutorial') {
-      it('meet the restricted standard', () => checkRestricted(manifests));
-      it('run jobs by the same rules', () => checkJobs(manifests));
+      it('meet the restricted Pod Security Standard', () => checkRestricted(manifests));
+      it('run jobs with the image and security context of the servers', () => checkJobs(manifests));
       it('are probed over HTTP', () => checkProbes(manifests));
       it('request their memory limit, and keep the heap within it', () => checkMemory(manifests));
     }

@@ -246,7 +246,7 @@ test('connect and open report invalid arguments before they connect', async () =
   }
 });
 
-test('connect and open accept loosely typed options and fields of the application', () => {
+test('connect and open accept loosely typed options and application-defined fields', () => {
   const untyped = open as (servers: string, options: unknown) => ZooKeeperClient;
   for (const options of [
     { appName: 'orders', timeout: 5, auth: null, readOnly: null, signal: null },

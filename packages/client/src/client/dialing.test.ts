@@ -37,7 +37,7 @@ function dialed(port: number, withinMs = 10_000): Promise<string | null> {
   });
 }
 
-test('a name with a fixed address order reaches each of its servers', async (t) => {
+test('every address of a host name is used, even if DNS returns a fixed order', async (t) => {
   const server = createServer((socket) => socket.destroy()).listen(0, '0.0.0.0');
   t.after(() => server.close());
   await once(server, 'listening');

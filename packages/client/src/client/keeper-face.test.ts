@@ -119,7 +119,7 @@ test('each call adds the chroot to request paths and strips it from results', as
   ]);
 });
 
-test('a watch on a list is a child watch, whatever the list omits', async () => {
+test('a watch on a filtered or extended child listing is an ordinary child watch', async () => {
   await using server = await ScriptedServer.listen((asked) => answer([], asked));
   await using client = await connect(server.address);
   const events: WatchEvent[] = [];

@@ -73,7 +73,7 @@ for (const [prefix, path, serverPath] of CHROOTS) {
   });
 }
 
-test('Chroot neither deletes itself nor has sequential siblings', () => {
+test('Chroot never deletes its root node or creates sequential siblings of it', () => {
   const chroot = new Chroot('/app');
   assert.equal(chroot.toServerDeleted('/'), '/');
   assert.equal(chroot.toServerDeleted('/a'), '/app/a');

@@ -119,7 +119,7 @@ const BAD_OPTIONS: readonly [object, RegExp][] = [
   [{ sasl: { userName: 'bob' } }, /: sasl is an object, expected a SaslLogin$/],
 ];
 
-test('a session machine accepts fields of the application and numbers as text', () => {
+test('SessionMachine accepts application-defined fields and numeric strings', () => {
   const peer = new ScriptedPeer(
     wrong({ appName: 'x', readOnly: undefined, sessionTimeoutMs: '9000' }),
   );

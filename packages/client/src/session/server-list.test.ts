@@ -62,7 +62,7 @@ for (const [before, after, share] of REPLACEMENTS) {
   });
 }
 
-test('ServerList tries every server of a replaced list, whether or not it moved', () => {
+test('ServerList tries every server of a new list, whether or not the client must move', () => {
   for (const [before, after] of [...REPLACEMENTS, ['ab', 'aab', 0], ['ab', 'cc', 1]] as const) {
     for (let seed = 0; seed < 50; seed++) {
       const list = new ServerList(listOf(before), new Prng(seed));

@@ -170,7 +170,7 @@ const STRAY_REPLIES: readonly [string, (peer: ScriptedPeer) => void, RegExp][] =
   ['a huge length', (peer) => peer.sendRaw(new Uint8Array(4).fill(127)), /oversized/],
 ];
 
-test('SessionMachine explains a reply that arrives instead of a connect response', () => {
+test('SessionMachine reports why it failed if a reply replaces the connect response', () => {
   const peer = new ScriptedPeer();
   peer.accept();
   peer.reply(0, 0, ErrorCode.NOTREADONLY);

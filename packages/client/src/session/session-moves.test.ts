@@ -162,7 +162,7 @@ test('SessionMachine moves to the writable server that it found', () => {
   }
 });
 
-test('SessionMachine does not probe if there is no other server, or no need', () => {
+test('SessionMachine does not probe if it has only one server or its server is writable', () => {
   const alone = readOnly(['a']);
   alone.pass(5000);
   const servers = ['a', 'b'].map((host) => ({ host, port: 1 }));

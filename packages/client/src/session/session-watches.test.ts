@@ -220,7 +220,7 @@ test('SessionWatches splits watches that do not fit in one request', () => {
   assert.equal(peer.machine.session.lastZxid, 50);
 });
 
-test('RemoveWatchesRequest asks the server only for the last watcher of its path and type', () => {
+test('RemoveWatchesRequest is sent only for the last watcher of its path and type', () => {
   const peer = new ScriptedPeer();
   peer.establish();
   const one = new NamedWatcher('one');

@@ -26,7 +26,7 @@ for (const [id, expected] of VECTORS) {
   });
 }
 
-test('trap 10: sessionPassword equals the generator in exact arithmetic for every id', () => {
+test('trap 10: sessionPassword matches a BigInt reference generator for every ID', () => {
   const int32 = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 });
   fc.assert(
     fc.property(int32, int32, (hi, lo) => {

@@ -139,7 +139,7 @@ test('an incomplete digest counts as absent and consumes no bytes', () => {
   assert.equal(r.failed, false);
 });
 
-test('a closeSession reads any bytes without throwing or leaving its range', () => {
+test('readCloseSessionTxn never throws or reads out of bounds on arbitrary bytes', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
       const r = new JuteReader().reset(bytes, 0, bytes.length);

@@ -69,7 +69,7 @@ describe('a bounded server', { concurrency: true }, () => {
     assert.match(await trickle(post('/upload', 60, 'close'), 60), /got 60$/);
   });
 
-  it('lets an answer take longer than the deadline', DEADLINE, async () => {
+  it('lets a response take longer than the deadline', DEADLINE, async () => {
     assert.match(await trickle(post('/slow', 0, 'close'), 0), /got 0$/);
   });
 

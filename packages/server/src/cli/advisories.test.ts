@@ -75,7 +75,7 @@ test('CVE-2026-24308: neither the shell nor the server shows a configured secret
   assert.doesNotMatch(shown, /hunter2/);
 });
 
-test('CVE-2017-5637: the words that list watches are disabled by default', () => {
+test('CVE-2017-5637: four-letter words that list watches are disabled by default', () => {
   const { peer } = loadSettings(['2181', directory], {}, '');
   assert.deepEqual([...peer.fourLetterWords], ['srvr']);
 });

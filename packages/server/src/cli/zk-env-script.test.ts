@@ -101,7 +101,7 @@ describe('zkEnv.sh', () => {
     });
   }
 
-  it('starts nothing if a shell cannot read the file of flags', () => {
+  it('starts nothing if java.env is encoded as UTF-16', () => {
     const { status, stdout, stderr } = sourced('java.env', Buffer.from('\ufeffA=1', 'utf16le'));
     assert.deepEqual([status, stdout], [1, '']);
     assert.match(

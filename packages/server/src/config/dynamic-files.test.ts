@@ -39,7 +39,7 @@ const TEN = 'server.10=b:2888:3888:observer;0.0.0.0:2181';
 const TWO = 'server.2=c:2888:3888:participant';
 const CONFIG = configOf(ONE, TWO, TEN, 'version=100000005');
 
-describe('names', () => {
+describe('dynamic configuration file paths', () => {
   it('are next to zoo.cfg, with the version in hexadecimal', () => {
     assert.equal(dynamicPath('/c/zoo.cfg', CONFIG.version), '/c/zoo.cfg.dynamic.100000005');
     assert.equal(nextPath('/c/zoo.cfg'), '/c/zoo.cfg.dynamic.next');
@@ -108,7 +108,7 @@ describe('staticText', () => {
     assert.equal(staticText(text, '/f', 2, secure), `${text}\ndynamicConfigFile=/f\n`);
   });
 
-  it('ends the last line before it adds one', () => {
+  it('adds a missing final newline before it appends a line', () => {
     assert.equal(staticText('a=1', '/f', 7, CONFIG), 'a=1\ndynamicConfigFile=/f\n');
     assert.equal(staticText('', '/f', 7, CONFIG), 'dynamicConfigFile=/f\n');
   });
@@ -118,7 +118,7 @@ describe('a start with reconfigEnabled', () => {
   const lines = [...ENSEMBLE, 'reconfigEnabled=true'];
   const next = 'zoo.cfg.dynamic.next';
 
-  it('knows where to write, and that the list is in zoo.cfg itself', () => {
+  it('records the path of zoo.cfg, and backs it up if it contains the server list', () => {
     const { edge, peer } = load({ lines, myid: '1' });
     assert.equal(edge.configFile, path.join(directory(), 'zoo.cfg'));
     assert.equal(edge.backsUpConfig, true);

@@ -90,7 +90,7 @@ describe('readEnsembleSection', () => {
 });
 
 describe('readEnsembleSection, together with static keys', () => {
-  it('uses the client address of its server line, or none if neither has one', () => {
+  it('uses the client address of its server line, or none if clientPort is also unset', () => {
     const lines = ENSEMBLE.filter((line) => line !== 'clientPort=2181');
     const own = [...lines, 'server.1=a:2888:3888;127.0.0.1:2191'];
     assert.deepEqual(load({ lines: own, myid: '1' }).peer.clientAddress, {
@@ -101,7 +101,7 @@ describe('readEnsembleSection, together with static keys', () => {
     assert.match(notes({ lines, myid: '1' }), /clientPort is not set/);
   });
 
-  it('lets a wildcard static address agree with a concrete one of the same port', () => {
+  it('accepts a wildcard static address if the server line has the same port', () => {
     const lines = [...ENSEMBLE, 'server.1=a:2888:3888;127.0.0.1:2181'];
     assert.equal(load({ lines, myid: '1' }).peer.clientAddress.host, '127.0.0.1');
   });

@@ -106,7 +106,7 @@ describe('Kerberos logins', () => {
     assert.equal(said.match(/warn Ignoring ".*PlainLoginModule"/g)?.length, 1);
   });
 
-  it('refuses principal="*", and members listed in a module of Kafka', () => {
+  it('refuses a wildcard principal, and a Kafka login module in QuorumServer', () => {
     assert.match(refusal(given(`Server { ${KRB5} principal=*; };`)).message, /name one principal/);
     const plain = given(`QuorumServer { ${PLAIN}; };`, QUORUM);
     assert.match(refusal(plain).message, /expected .*DigestLoginModule/);

@@ -97,7 +97,7 @@ it('dateFormatter writes a time that denotes the same instant', () => {
   fc.assert(property, SEEDED);
 });
 
-it('a period starts exactly where the name of the archive changes', () => {
+it('a rollover period starts exactly when the archive file name changes', () => {
   const format = fc.constantFrom('yyyy', 'yyyy-MM', 'YYYY-ww', 'yyyy-MM-dd', 'yyyy-MM-dd_HH-mm');
   const property = fc.property(instant, zone, format, (ms, one, date) => {
     const pattern = parseArchivePattern(`/logs/a.%d{${date}, ${one}}.gz`, '');

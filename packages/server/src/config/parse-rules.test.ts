@@ -152,7 +152,7 @@ const rows: readonly Row[] = [
   },
 ];
 
-it('hours are a number of them, or a time with its unit', () => {
+it('hours accepts a plain number of hours or a duration with a unit', () => {
   const rule = hours(0);
   const read = (text: string): number => rule.read(text, 'someKey', assert.fail);
   for (const [text, ms] of [

@@ -120,7 +120,7 @@ describe('TLS between servers', () => {
     [['sslQuorum=yes'], /expected true or false/],
     [['ssl.quorum.context.supplier.class=a.B'], /classes cannot be loaded/],
   ];
-  it('refuses stores that are for one direction alone', () => {
+  it('refuses client-only and server-only key stores and trust stores', () => {
     for (const key of ['client.keyStore', 'server.trustStore']) {
       const line = `ssl.quorum.${key}.location=/s/x.pem`;
       assert.equal(load(member(line)).edge.quorumTls, null);

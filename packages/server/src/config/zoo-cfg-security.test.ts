@@ -230,7 +230,7 @@ describe('authentication of clients', () => {
     );
   });
 
-  it('reads the super user, and the ID that matches everyone', () => {
+  it('reads the super users, and the ID that matches any SASL user', () => {
     const lines = ['superUser=bob', 'superUser.2=eve', 'superUser.x=', 'letAnySaslUserDoX=any'];
     const { schemes } = load({
       lines: [...STANDALONE, ...lines, 'X509AuthenticationProvider.superUser=CN=a'],

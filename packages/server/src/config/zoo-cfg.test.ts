@@ -132,7 +132,7 @@ describe('loadSettings, key by key', () => {
 });
 
 describe('loadSettings, beyond single values', () => {
-  it('keeps directories absolute and separate', () => {
+  it('resolves dataDir and dataLogDir to separate absolute paths', () => {
     const { peer, edge } = load({ lines: [...STANDALONE, 'dataLogDir=DIR/logs'] });
     assert.equal(peer.dataDir, path.join(directory(), 'version-2'));
     assert.equal(peer.dataLogDir, path.join(directory(), 'logs', 'version-2'));

@@ -93,7 +93,7 @@ it('refuses a missing token and a foreign Host or Origin on every route', async 
   }
 });
 
-it('serves a proxy at its address and prefix only', async () => {
+it('accepts proxied requests only for the configured origin and path prefix', async () => {
   const proxied = { ...WITH_TOKEN, host: 'zk.example.com', origin: 'https://zk.example.com' };
   for (const path of ['/console/api/info', '/api/info', `/console/?token=${TOKEN}`]) {
     assert.equal((await send(readOnly, path, proxied)).status, 200, path);
@@ -112,14 +112,14 @@ it('changes nothing unless edits are allowed', async () => {
   }
 });
 
-it('loads less than 150 kB at first', () => {
+it('the page assets total less than 150 kB when gzipped', () => {
   const sizes = fs
     .readdirSync(PAGE)
     .map((name) => gzipSync(fs.readFileSync(new URL(name, PAGE))).length);
   assert.ok(sizes.reduce((sum, size) => sum + size) < 150_000);
 });
 
-it('refuses an edit of a znode that has changed, or was created again', async () => {
+it('refuses to edit a znode that was changed or recreated', async () => {
   await zk.create('/edited', 'one');
   const { czxid } = (await call('head', { path: '/edited' })).stat;
   const edit = { path: '/edited', czxid, version: 0, ...TEXT, text: 'mine' };
@@ -167,7 +167,7 @@ it('pages and filters children, and searches compressed values', async () => {
   assert.match((await search('key')).notes[0], /stopped after 200 matches/);
 });
 
-it('writes nothing of an import that is truncated', async () => {
+it('writes nothing if an import is truncated', async () => {
   const { yaml } = await call('export', { path: '/wide' });
   const importing = (file: string) =>
     call('import', {
@@ -180,7 +180,7 @@ it('writes nothing of an import that is truncated', async () => {
   assert.equal((await importing(`\ufeff${yaml.replaceAll('\n', '\r\n')}`)).createdCount, 251);
 });
 
-it('writes nothing of an import that could not be finished', async () => {
+it('writes nothing if an import would fail partway', async () => {
   await zk.create('/precious', 'kept');
   const cases = [
     [`/a: x\n/z: ${'x'.repeat(1_100_000)}`, /jute.maxbuffer/],

@@ -122,7 +122,7 @@ describe('connect, over TLS', () => {
   });
 });
 
-describe('the shell and words, over TLS', () => {
+describe('the shell and four-letter words, over TLS', () => {
   it('reads the configuration of a Java client', async () => {
     const file = path.join(root, 'client.cfg');
     const pem = writePem(root, 'alice.pem', alice);
@@ -168,7 +168,7 @@ describe('the shell and words, over TLS', () => {
     assert.doesNotMatch(shell.out + wrong.out + shell.err + wrong.err, /planted/);
   });
 
-  it('asks a server without a plain port for its status', async () => {
+  it('zkServer.sh status works for a server that has only a TLS port', async () => {
     const [port, health] = [await freePort(), await freePort()];
     const file = path.join(root, 'secure-only.cfg');
     const own = [`dataDir=${root}/secure-only`, `secureClientPort=${port}`];

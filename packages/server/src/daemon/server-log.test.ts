@@ -61,7 +61,7 @@ it('prints warnings that no appender accepts, and lines that cannot go to a file
   assert.match(stderr, /^Logging.*<turboFilter>.*\nCannot write the log file.*\nkept\n$/);
 });
 
-it('diverts lines through the console, which counts what it loses', () => {
+it('writes fallback log lines through the log console stream', () => {
   const appender = 'FileAppender"><file>logback.xml/${user.name}</file>';
   const statements = `
     const { stderr } = (await import(${urlOf('../io/logging/log-console.js')})).logConsole();
@@ -71,7 +71,7 @@ it('diverts lines through the console, which counts what it loses', () => {
   assert.match(run(appender, '', statements).stderr, /\nthrough the console\n$/);
 });
 
-it('does not touch the files of a running server if it exits before it owns the data', () => {
+it('a server that exits before it locks the data leaves existing log files unchanged', () => {
   const appender = 'FileAppender"><file>a.log</file><append>false</append>';
   const statements = '(await import("node:fs")).writeFileSync("a.log", "live"); say("refused");';
   const { stderr, read } = run(appender, '', statements, false);

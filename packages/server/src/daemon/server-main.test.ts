@@ -206,7 +206,7 @@ describe('zabra server, refusing to start', () => {
     });
   }
 
-  it('exits with code 3 if another process uses the data, which keeps running', async () => {
+  it('exits with code 3 if another process uses the data, and leaves it running', async () => {
     const port = await freePort();
     const first = runZabra('server', config(`clientPort=${port}`));
     await waitForWord(port, 'srvr', /Mode/);

@@ -60,7 +60,7 @@ const ROWS: readonly Row[] = [
   ['both older than the history, with a bound', 3, 3, 5, '5 5'],
 ];
 
-test('settleEpochs recreates a lost epoch if that cannot break a promise', () => {
+test('settleEpochs recreates a lost epoch only if it is safe to do so', () => {
   for (const [name, accepted, current, acceptedMax, wanted] of ROWS) {
     const damage = accepted === '' || current === '' ? 'empty' : null;
     const found = { accepted: accepted || null, current: current || null, damage };

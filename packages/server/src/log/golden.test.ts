@@ -239,7 +239,7 @@ test('a state received without a digest may be arbitrarily far ahead of its zxid
   assert.deepEqual(told, [9, ZXID_MAX]);
 });
 
-test('a directory written by Apache is continued, and its files do not count as ours', () => {
+test('Storage appends to a directory written by Apache, and tracks which entries it wrote', () => {
   const disk = diskOf('standalone');
   const host = new Host(disk, { isEnsemble: false });
   host.storage.recover(new MiniState());

@@ -103,7 +103,7 @@ test('Watermark is written after each sync when idle, rarely under load, then sy
   assert.equal(readWatermark(disk)?.syncedZxid, 81);
 });
 
-test('Watermark claims nothing when writes are not synced', () => {
+test('Watermark records no synced zxid when forceSync is off', () => {
   const disk = new MemoryDisk();
   const host = new Host(disk, { isEnsemble: false, forceSync: false });
   assert.equal(host.recover(), null);

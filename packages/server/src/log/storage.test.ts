@@ -291,7 +291,7 @@ test('Storage accepts entries that are larger than a slab', () => {
   assert.deepEqual(restarted(disk).ledger.entries, host.appended);
 });
 
-test('Storage ends at the first failed request and speaks no more', () => {
+test('Storage stops at the first failed disk request, and submits no further requests', () => {
   const disk = new MemoryDisk();
   const host = started(disk);
   appendMany(host, 1);
@@ -309,7 +309,7 @@ test('Storage ends at the first failed request and speaks no more', () => {
   assert.equal(disk.submittedCount, submitted);
 });
 
-test('Storage settles: it syncs all, aborts an unfinished snapshot, and stays usable', () => {
+test('Storage.settle syncs all entries, aborts an unfinished snapshot, and allows appends', () => {
   const disk = new MemoryDisk();
   const host = started(disk);
   appendMany(host, 10, 500);

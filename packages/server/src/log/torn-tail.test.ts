@@ -177,7 +177,7 @@ test('the log is truncated at the first lost sector of the last write', () => {
   }
 });
 
-test('the damage table: files that are no log, newest or not, of Apache or ours', () => {
+test('recovery handles invalid log files by position and by writer (Apache or Zabra)', () => {
   const { bytes } = logFile(3);
   const next = logFile(2, 60, 4).bytes;
   const notLog = next.slice();
@@ -267,7 +267,7 @@ test('TailScan finds an intact entry at any offset, even across read boundaries'
   }
 });
 
-test('a torn end of an older file is normal for Apache, but corruption for Zabra', () => {
+test('a torn tail in an older file is normal for Apache, but corruption for Zabra', () => {
   const older = logFile(4).bytes;
   const { starts } = logFile(4);
   const torn = older.slice();
@@ -280,7 +280,7 @@ test('a torn end of an older file is normal for Apache, but corruption for Zabra
   assert.match(message, /Cannot use "log\.1"/);
 });
 
-test('a gap is refused: within a file, between files, behind the snapshot, before an epoch', () => {
+test('a gap is refused in a file, between files, after the snapshot, or at an epoch start', () => {
   const first = logFile(3).bytes;
   const rows: [string, Record<string, Uint8Array>][] = [
     ['between files', { 'log.1': first, 'log.5': logFile(2, 60, 5).bytes }],

@@ -84,7 +84,7 @@ const CHECK_ORDER: readonly [string, ErrorName, Body, Who?][] = [
   ['quota', 'QUOTAEXCEEDED', createBody('/full/other')],
 ];
 
-test('the first check of create that fails decides the code', () => {
+test('create returns the error code of the first failed check', () => {
   const bed = bedWithTraps();
   for (const opcode of [OpCode.create, OpCode.create2, OpCode.createContainer]) {
     for (const [name, expected, body, who] of CHECK_ORDER) {
@@ -123,7 +123,7 @@ test('trap 31: NOAUTH hides whether the znode exists, but a missing parent comes
   }
 });
 
-test('trap 32: the ACL is checked before existence, a trailing slash after the parent', () => {
+test('trap 32: the ACL is validated before existence, a trailing slash after the parent', () => {
   const bed = bedWithTraps({ extendedTypes: true });
   assert.equal(refusalOfCreates(bed, 'no', []), 'BADARGUMENTS');
   assert.equal(refusalOfCreates(bed, '/no/x', []), 'INVALIDACL');
@@ -188,7 +188,7 @@ const KINDS: readonly [number, number, number, Kind, Kind][] = [
   [OpCode.createTTL, 5, 2 ** 40, 'UNIMPLEMENTED', 'BADARGUMENTS'],
 ];
 
-test('the kind of a znode follows from opcode and flags together', () => {
+test('the opcode and the flags together determine the znode type', () => {
   for (const [opcode, flags, ttlMs, plain, extended] of KINDS) {
     const name = `opcode ${opcode}, flags ${flags}, ttl ${ttlMs}`;
     assert.equal(kindAfter(new StateFixture(), opcode, flags, ttlMs), plain, name);
@@ -197,7 +197,7 @@ test('the kind of a znode follows from opcode and flags together', () => {
   }
 });
 
-test('trap 41: containers and TTL znodes show no owner, and are stored with one', () => {
+test('trap 41: containers and TTL znodes store an ephemeralOwner, but report it as 0', () => {
   const bed = new StateFixture({ extendedTypes: true });
   const shown = (opcode: number, body: Body): number[] => {
     const reply = bed.state.operations.isWrite(opcode)
@@ -299,7 +299,7 @@ test('a created znode and its parent have the Stat that the protocol specifies',
   assert.deepEqual(bed.mustStat('/p'), { ...before, cversion: 1, pzxid: 2, numChildren: 1 });
 });
 
-test('create replies with the path, its kin with path and Stat', () => {
+test('create returns the path, and create2 and createContainer also return the Stat', () => {
   const bed = new StateFixture();
   const plain = bed.write(OpCode.create, createBody('/a'));
   assert.equal(plain.body.length, 4 + 2);

@@ -45,7 +45,7 @@ function checkRows(bed: StateFixture, opcode: number, rows: readonly Row[]): voi
   }
 }
 
-test('the first check of delete that fails decides the code', () => {
+test('delete returns the error code of the first failed check', () => {
   const bed = new StateFixture();
   bed.create('/locked');
   bed.create('/locked/child');
@@ -103,7 +103,7 @@ test('a delete raises the pzxid of the parent and its displayed cversion, nothin
   assert.deepEqual(bed.mustStat('/p'), { ...before, pzxid: 3, cversion: 2, numChildren: 0 });
 });
 
-test('the first check of setData that fails decides the code', () => {
+test('setData returns the error code of the first failed check', () => {
   const bed = new StateFixture({ enforceQuota: true });
   bed.create('/locked', { acl: worldAcl(1) });
   bed.create('/full', { data: '12345' });
@@ -161,7 +161,7 @@ function bedOfVersion(version: number): StateFixture {
   return bed;
 }
 
-test('trap 26: a version wraps at 32 bits, and is never -1, which means any', () => {
+test('trap 26: a version wraps at 32 bits, and skips the wildcard value -1', () => {
   const asked: readonly [found: number, asked: number, ErrorName][] = [
     [5, 5, 'OK'],
     [5, 4, 'BADVERSION'],
@@ -194,7 +194,7 @@ test('trap 26: a version wraps at 32 bits, and is never -1, which means any', ()
   for (const one of both) assert.equal(bed.commit(one).err, 'OK', 'on its way as well');
 });
 
-test('the first check of setACL that fails decides the code', () => {
+test('setACL returns the error code of the first failed check', () => {
   const bed = new StateFixture();
   bed.create('/locked', { acl: worldAcl(15) });
   bed.create('/open');
@@ -237,7 +237,7 @@ test('trap 35: setACL checks and changes only the aversion', () => {
   assert.equal(bed.data('/n'), 'x');
 });
 
-test('the first check of check that fails decides the code', () => {
+test('the check operation returns the error code of the first failed validation', () => {
   const bed = new StateFixture();
   bed.create('/locked', { acl: worldAcl(30) });
   bed.create('/open');
@@ -258,7 +258,7 @@ test('the first check of check that fails decides the code', () => {
   }
 });
 
-test('deleteContainer takes away empty containers and TTL znodes, and nothing else', () => {
+test('deleteContainer deletes only empty containers and TTL znodes', () => {
   const bed = new StateFixture({ extendedTypes: true });
   bed.create('/c', { opcode: OpCode.createContainer });
   bed.create('/full', { opcode: OpCode.createContainer });

@@ -146,7 +146,7 @@ const REFUSED: readonly (readonly [string, Says])[] = [
   ['nothing', { edit: () => '' }],
 ];
 
-test('what Apache takes is taken, and proved in turn', () => {
+test('tokens that Apache accepts are accepted, and are answered with rspauth', () => {
   for (const [name, says] of TAKEN) {
     const exchange = new DigestMd5(USERS, HASHES);
     const challenge = text(exchange.answer(new Uint8Array(0))) ?? '';

@@ -170,7 +170,7 @@ test('a multi that a removal makes too large is refused, and deletes nothing', (
   assert.deepEqual(bed.dump(), before);
 });
 
-test('a multi with an extension from a server without them is refused by any leader', () => {
+test('any leader refuses a Keeper multi forwarded by a server with the extensions disabled', () => {
   const off = new StateFixture();
   const on = keeperFixture();
   for (const op of [checkNot('/a'), createIf('/a'), remove('/a')]) {

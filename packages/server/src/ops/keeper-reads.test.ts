@@ -103,7 +103,7 @@ test('the names of children of the root are not truncated', () => {
   assert.deepEqual(readStringVector(reader(reply)), ['zookeeper', 'a']);
 });
 
-test('what a list says of a child beyond its name is for those who may read the child', () => {
+test('listing the type, Stat or data of a child requires READ on that child', () => {
   const bed = keeperFixture();
   bed.create('/p');
   bed.create('/p/open');
@@ -253,7 +253,7 @@ test('a multiRead sets no watch for other clients, as in Apache', () => {
   assert.deepEqual(watcher.take(), []);
 });
 
-test('none of these reads exists without the extensions', () => {
+test('Keeper reads are unavailable when the extensions are disabled', () => {
   const bed = new StateFixture();
   bed.create('/p');
   const watcher = new TestWatcher(1);

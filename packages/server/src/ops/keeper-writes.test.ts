@@ -39,7 +39,7 @@ import {
 const IF_NOT = OpCode.createIfNotExists;
 const REMOVE = OpCode.removeRecursive;
 
-test('createIfNotExists creates what is not there and is content with what is', () => {
+test('createIfNotExists creates a missing znode, and leaves an existing one unchanged', () => {
   const bed = keeperFixture();
   bed.create('/p');
   const first = bed.prepare(IF_NOT, createBody('/p/c', { data: 'one' }));
@@ -149,7 +149,7 @@ test('removeRecursive is logged as deletes, children first, and leaves siblings 
   assert.equal(bed.mustStat('/').pzxid, prepared.zxid);
 });
 
-test('one znode more than the client allows is NOTEMPTY, and nothing goes', () => {
+test('a subtree above the znode limit of the client gives NOTEMPTY, and nothing is deleted', () => {
   const bed = keeperFixture();
   plantTree(bed);
   const before = bed.dump();

@@ -82,7 +82,7 @@ function txnOf(entry: Uint8Array): { type: number; subs: string[]; hasDigest: bo
   return { type, subs, hasDigest: readTxnDigest(r) !== null && r.remaining() === 0 };
 }
 
-test('the operations of a multi see each other, share zxid and time, and answer in order', () => {
+test('the operations of a multi see each other, share zxid and time, and reply in order', () => {
   const bed = new StateFixture({ extendedTypes: true });
   bed.create('/p');
   const ttl = { path: '/p/t', data: null, acl: OPEN, flags: 5, ttlMs: 9 };
@@ -161,7 +161,7 @@ test('trap 14: a refused multi has header OK, changes nothing, and consumes a zx
   }
 });
 
-test('the golden reply of a failed multi', () => {
+test('the reply to a failed multi matches the golden bytes', () => {
   const bed = new StateFixture();
   bed.create('/a');
   const reply = bed.write(OpCode.multi, multiBody([deleteOp('/a'), checkOp('/b', 0)]));
@@ -344,7 +344,7 @@ test('a multi that would be too long to log is refused', () => {
   assert.equal(bed.data('/n'), '');
 });
 
-test('a refusal that would be too long to log is a plain error', () => {
+test('a failed multi whose results are too long to log is logged as a plain error', () => {
   const bed = new StateFixture({ txnBytesMax: 3084 });
   const identities = Array.from({ length: 90 }, (_, index) => {
     return { scheme: 'digest', id: `user-${index}:hash` };

@@ -245,7 +245,7 @@ test('pipelining changes nothing, and the transactions alone rebuild the tree', 
   );
 });
 
-test('the steps of the property above succeed often enough to be meaningful', () => {
+test('the generated steps of the pipelining test succeed often enough to be meaningful', () => {
   let succeeded = 0;
   let total = 0;
   for (const steps of fc.sample(fc.array(step, { minLength: 40, maxLength: 40 }), 50)) {

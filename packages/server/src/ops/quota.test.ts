@@ -81,7 +81,7 @@ test('the text format of a quota', () => {
   assert.equal(usageText(3, 40), 'count=3,bytes=40');
 });
 
-test('limits and usage that nobody could read, or of no path, are refused', () => {
+test('quota limits and usage that are unparsable or have no target path are refused', () => {
   const bed = new StateFixture();
   setQuota(bed, '/q', 'count=9');
   bed.create('/zookeeper/quota/new');

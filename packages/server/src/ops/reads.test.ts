@@ -48,7 +48,7 @@ function bodyFor(opcode: number, path: string | null): Body {
   return watches ? pathWatchBody(path, true) : pathBody(path);
 }
 
-test('the first check of a read that fails decides the code', () => {
+test('a read returns the error code of the first failed check', () => {
   const bed = new StateFixture();
   bed.create('/locked', { acl: worldAcl(2 | 4 | 8) });
   bed.create('/open');
@@ -109,7 +109,7 @@ test('trap 18: a read with trailing bytes succeeds, and a truncated one is undec
   }
 });
 
-test('exists and getData give the Stat, getData the data as it is', () => {
+test('exists and getData return the Stat, and getData also returns the data unchanged', () => {
   const bed = new StateFixture();
   bed.create('/n', { data: 'abc' });
   bed.create('/null', { data: null });
@@ -121,7 +121,7 @@ test('exists and getData give the Stat, getData the data as it is', () => {
   assert.equal(nothing.bytes(), null);
 });
 
-test('getChildren gives bare names, getChildren2 the Stat as well, neither a null vector', () => {
+test('getChildren returns names and never a null vector, and getChildren2 adds the Stat', () => {
   const bed = new StateFixture();
   bed.create('/p');
   const empty = bed.read(OpCode.getChildren, pathWatchBody('/p'));
@@ -185,7 +185,7 @@ test('the ACLs of the built-in znodes', () => {
   assert.deepEqual(perms('/zookeeper/config'), [1]);
 });
 
-test('getAllChildrenNumber counts all below, READ asked for at the top only', () => {
+test('getAllChildrenNumber counts all descendants, and requires READ only on the top znode', () => {
   const bed = new StateFixture();
   const count = (path: string): number =>
     reader(bed.read(OpCode.getAllChildrenNumber, pathBody(path))).int();
@@ -197,7 +197,7 @@ test('getAllChildrenNumber counts all below, READ asked for at the top only', ()
   assert.deepEqual([count('/'), count('/a'), count('/ab')], [7, 2, 0]);
 });
 
-test('getEphemerals lists those of the session, by a plain prefix', () => {
+test('getEphemerals lists the ephemerals of the session that match a string prefix', () => {
   const bed = new StateFixture();
   bed.create('/m');
   for (const name of ['eph', 'e', 'x']) bed.create(`/m/${name}`, { flags: 1 });
@@ -216,7 +216,7 @@ test('getEphemerals lists those of the session, by a plain prefix', () => {
   for (const prefix of ['/n', '\u00a0', '\ufeff/', '/\u2003']) assert.deepEqual(list(prefix), []);
 });
 
-test('whoAmI shows each identity as its provider would', () => {
+test('whoAmI formats each identity according to its scheme', () => {
   const bed = new StateFixture();
   const identities: Id[] = [
     { scheme: 'ip', id: '10.0.0.1' },
@@ -237,7 +237,7 @@ function readOp(type: typeof OpCode.getData | typeof OpCode.getChildren, path: s
   return { type, request: { path, watch: true } };
 }
 
-test('trap 53: multiRead answers each read for itself, and sets no watch', () => {
+test('trap 53: multiRead returns a separate result for each read, and sets no watch', () => {
   const bed = new StateFixture();
   const watcher = new TestWatcher(1);
   bed.state.addWatcher(watcher);

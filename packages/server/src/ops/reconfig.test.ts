@@ -39,7 +39,7 @@ describe('reconfig', () => {
     });
   }
 
-  it('changes the znode of the configuration, and answers with it', () => {
+  it('updates the configuration znode, and returns its data and Stat', () => {
     const bed = bedOf(FIT);
     const before = bed.mustStat('/zookeeper/config');
     const { err, body } = bed.write(OpCode.reconfig, BODY, SUPER);

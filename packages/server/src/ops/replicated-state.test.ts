@@ -93,7 +93,7 @@ const REFUSED_WRITES: readonly [opcode: number, body: Body, code: ErrorName][] =
   [OpCode.deleteContainer, pathBody('/zookeeper'), 'BADARGUMENTS'],
 ];
 
-test('trap 20: a refused write is an error transaction without digest, and moves the zxid', () => {
+test('trap 20: a refused write is an error txn without a digest, and advances the zxid', () => {
   const bed = new StateFixture();
   const replayed = new StateFixture();
   for (const [opcode, body, code] of REFUSED_WRITES) {
@@ -324,7 +324,7 @@ const ON_THEIR_WAY: readonly [opcode: number, body: Body, code: ErrorName, name?
   [OpCode.createContainer, sequential, 'OK', '/q/n0000000003'],
 ];
 
-test('trap 33: a write is judged by what is on its way, whoever sent it', () => {
+test('trap 33: a write is validated against the in-flight writes of all sessions', () => {
   const bed = new StateFixture();
   bed.create('/p');
   const prepared = ON_THEIR_WAY.map(([opcode, body, code], index) => {

@@ -81,7 +81,7 @@ test('pipelined sequential creates get consecutive numbers', () => {
   assert.deepEqual(names, ['/s/n0000000000', '/s/n0000000001', '/s/n0000000002']);
 });
 
-test('trap 25: at the end of the counter no number is given twice, and pzxid stands still', () => {
+test('trap 25: an exhausted sequence counter repeats no number, and pzxid stops advancing', () => {
   const bed = new StateFixture();
   bed.create('/s');
   bed.state.database.tree.raiseParent('/s', 0x7ffffffe, bed.zxid);

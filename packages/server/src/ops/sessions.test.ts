@@ -42,7 +42,7 @@ function pathsOf({ entry }: Prepared): readonly string[] | null {
   return paths;
 }
 
-test('createSession makes the session known to the state, under the id of its header', () => {
+test('createSession registers the session under the id in the transaction header', () => {
   const bed = new StateFixture();
   const prepared = bed.prepare(OpCode.createSession, (w) => w.int(30_000), BOB);
   assert.equal(prepared.code, ErrorCode.OK);
@@ -54,7 +54,7 @@ test('createSession makes the session known to the state, under the id of its he
   assert.equal(bed.state.database.sessions.timeoutMs(ALICE.hi, ALICE.lo), -1);
 });
 
-test('closeSession ends the session and its ephemerals, committed and pending, no others', () => {
+test('closeSession removes the session and only its own ephemerals, committed or pending', () => {
   const bed = new StateFixture();
   bed.write(OpCode.createSession, (w) => w.int(1000));
   bed.create('/p');

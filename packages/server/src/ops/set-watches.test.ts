@@ -74,7 +74,7 @@ test('trap 50: setWatches compares mzxid for data and pzxid for children', () =>
   }
 });
 
-test('trap 49: persistent watches catch up on nothing, and hold from then on', () => {
+test('trap 49: restored persistent watches replay no missed events, but fire on new ones', () => {
   const { bed, watcher } = bedWithWatcher();
   bed.create('/a');
   const seen = bed.zxid;

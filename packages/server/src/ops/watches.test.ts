@@ -311,7 +311,7 @@ test('a watch on the empty path is not a watch on the root', () => {
   assert.deepEqual(watcher.take(), []);
 });
 
-test('addWatch asks for nothing but a mode it knows', () => {
+test('addWatch accepts any non-null path, but only known modes', () => {
   const { bed, watcher } = bedWithWatcher();
   for (const path of ['/missing', 'odd//path', '']) addWatch(bed, watcher, path, 1);
   for (const mode of [-1, 2]) {
@@ -357,7 +357,7 @@ function askFor(opcode: number, type: number, modes: string): [string, string] {
   return [reply.err, left];
 }
 
-test('checkWatches and removeWatches know the five types', () => {
+test('checkWatches and removeWatches support all five watcher types', () => {
   const rows: readonly [number, string, ErrorName, string][] = [
     // Type, modes there, code of both, modes left by removeWatches.
     [WatcherType.CHILDREN, 'dcpr', 'OK', 'dpr'],
@@ -380,7 +380,7 @@ test('checkWatches and removeWatches know the five types', () => {
   }
 });
 
-test('trap 52: removing a persistent watch ends its children events as well', () => {
+test('trap 52: removing a persistent watch also stops its child events', () => {
   const { bed, watcher } = bedWithWatcher();
   addWatch(bed, watcher, '/', AddWatchMode.PERSISTENT);
   bed.create('/a');

@@ -99,7 +99,7 @@ test('a loaded state continues from the position of the original', () => {
   assert.deepEqual(other.dump(), bed.dump());
 });
 
-test('a stream is a point in time, several at once', () => {
+test('each of several concurrent streams is a point-in-time view of the state', () => {
   const bed = bedWithHistory();
   const before = bed.dump();
   const stream = bed.state.openStream();
@@ -169,7 +169,7 @@ function damagedBody(): Uint8Array {
   return w.toBytes();
 }
 
-test('a znode whose ACL nobody knows can be neither read nor written, and tells nobody', () => {
+test('a znode with an unknown ACL cannot be read or written, and fires no watch event', () => {
   const bed = new StateFixture();
   const watcher = new TestWatcher(1);
   bed.state.addWatcher(watcher);
@@ -198,7 +198,7 @@ test('a znode whose ACL nobody knows can be neither read nor written, and tells 
   assert.equal(bed.state.digestMismatchCount, 0);
 });
 
-test('digests are not compared where a snapshot may be ahead of its name', () => {
+test('digests are not compared while a snapshot may be ahead of the zxid in its name', () => {
   const bed = new StateFixture();
   bed.create('/a');
   const body = readAll(bed.state.openStream(), 4096);

@@ -21,7 +21,7 @@ import { ReportFixture } from './report-fixture.test-kit.ts';
 const CONTAINER = { opcode: OpCode.createContainer, flags: 4 };
 const TTL = { opcode: OpCode.createTTL, flags: 5, ttlMs: 1_000_000 };
 
-test('CVE-2026-79993: no client deletes a znode with deleteContainer, alone or in a multi', () => {
+test('CVE-2026-79993: clients cannot use deleteContainer, directly or in a multi', () => {
   const bed = new ReportFixture({ extendedTypesEnabled: true });
   const owner = bed.client();
   for (const [name, options] of Object.entries({ plain: { opcode: 1 }, CONTAINER, TTL })) {

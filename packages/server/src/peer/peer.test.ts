@@ -19,7 +19,7 @@ function existsNode(bed: MemberFixture, path: string): string | undefined {
   return client.replies()[0]?.err;
 }
 
-describe('a server that stands alone', () => {
+describe('a standalone server', () => {
   it('opens its port immediately, serves after loading, and keeps acknowledged writes', () => {
     const bed = new MemberFixture(ALONE);
     const early = bed.connect();
@@ -155,7 +155,7 @@ describe('a port that cannot be opened', () => {
 });
 
 describe('a disk that fails', () => {
-  it('ends the server, and no word is spoken on its strength', () => {
+  it('stops the server, which acknowledges nothing that it could not write', () => {
     const bed = new MemberFixture();
     const link = follow(bed, 1);
     const history = new History(1);

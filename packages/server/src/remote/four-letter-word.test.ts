@@ -30,13 +30,13 @@ describe('askWord', () => {
     server.close();
   });
 
-  it('rejects when nobody answers in time', async () => {
+  it('rejects when the server does not answer in time', async () => {
     const server = await serve(() => {});
     await assert.rejects(askWord('127.0.0.1', portOf(server), 'ruok', 50), /nothing within 50 ms/);
     server.close();
   });
 
-  it('rejects when nobody listens', async () => {
+  it('rejects when no server is listening', async () => {
     await assert.rejects(askWord('127.0.0.1', await freePort(), 'ruok', 500), /ECONNREFUSED/);
   });
 });

@@ -38,7 +38,7 @@ describe('a member that has lost the last log file of an epoch', () => {
     assert.ok(drill.namesIn(3, 'log').some((name) => name.startsWith('zabra.damaged.1.log.')));
   });
 
-  it('is repaired by a leader that sends no declaration, like Apache', () => {
+  it('is repaired by a leader that declares no extensions, like Apache', () => {
     const drill = new DamageDrill({ undeclared: [1, 2] });
     drill.killAll();
     drill.damage(3, 'last log of an epoch', 'deleted');

@@ -51,7 +51,7 @@ function run(seed: number, plan: Plan): Seen {
   return { lost, pausesUs, rollovers };
 }
 
-describe('an ensemble whose leadership moves repeatedly', () => {
+describe('an ensemble with repeated leadership transfers', () => {
   for (const [voterCount, observerCount] of KINDS) {
     it(`of ${voterCount} voters and ${observerCount} observers loses no request`, () => {
       for (let seed = 1; seed <= 3; seed++) {
@@ -66,7 +66,7 @@ describe('an ensemble whose leadership moves repeatedly', () => {
 });
 
 describe('an ensemble whose followers serve the observers', () => {
-  it('loses no request when its leadership moves repeatedly', () => {
+  it('loses no request during repeated leadership transfers', () => {
     for (let seed = 1; seed <= 4; seed++) {
       const observers = { observerCount: 2, hasObserverMasters: true };
       const plan = { ...QUIET_PLAN, ...observers, handOverEveryUs: 250_000 };

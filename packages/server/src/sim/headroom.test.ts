@@ -69,7 +69,7 @@ describe('followers that are low on memory or disk', () => {
     assert.ok(!drill.takesGrowth(first));
   });
 
-  it('stop large rewrites singly, once the ensemble refuses growth', () => {
+  it('can each block large rewrites alone, once the ensemble refuses growth', () => {
     const drill = new RoomDrill();
     const [leader, [first = 0]] = [drill.leader(), drill.followers];
     const data = 'x'.repeat(10_000);

@@ -195,7 +195,7 @@ describe('a member that finds no leader disconnects its clients', () => {
     });
   }
 
-  it('counting from when the leader last heard it, if only that direction has failed', () => {
+  it('timed from when the leader last heard from it, if only outbound traffic fails', () => {
     const drill = started({ failureDetectionMs: 1000 });
     const { client, answers } = connect(drill, [1], '/a', { sessionTimeoutMs: 2400 });
     for (const sid of [2, 3]) block(drill, 1, sid);
@@ -205,7 +205,7 @@ describe('a member that finds no leader disconnects its clients', () => {
     assert.deepEqual(answers, [LOST]);
   });
 
-  it('at once if another member is like Apache', () => {
+  it('immediately if another member behaves like Apache', () => {
     const drill = started({ undeclared: [2] });
     const { client, answers } = connect(drill, [1], '/a', PATIENT);
     client.submit(setRequest('/a', 'x'));

@@ -21,7 +21,7 @@ function settled(drill: Drill): void {
 }
 
 describe('the end of a role', () => {
-  it('S8: leaves nobody behind who writes: the disk ends where memory does', () => {
+  it('S8: leaves no background writer, so disk and memory end at the same zxid', () => {
     playStruck({
       stage: (drill) => {
         settled(drill);
@@ -45,7 +45,7 @@ describe('the end of a role', () => {
     });
   });
 
-  it('S13: what was brought to a member is what it shows when it begins to serve', () => {
+  it('S13: the member applies all synchronized transactions before it serves again', () => {
     for (const commitLogCount of [5, 500]) {
       const drill = new Drill({ commitLogCount });
       settled(drill);
@@ -67,7 +67,7 @@ describe('the disk of a member', () => {
     drill.waitFor('its process to end', () => !drill.server(1).isRunning);
   };
 
-  it('S11: ends the process when it fails, and no hole is left', () => {
+  it('S11: makes the process exit when it fails, and leaves no gap in the log', () => {
     playStruck({
       stage: (drill) => {
         settled(drill);
@@ -83,7 +83,7 @@ describe('the disk of a member', () => {
     });
   });
 
-  it('S11: ends a leader as well, and another leads', () => {
+  it('S11: also makes a leader exit when it fails, and another member takes over', () => {
     const drill = new Drill();
     settled(drill);
     drill.setSyncsFail(3, true);
@@ -97,7 +97,7 @@ describe('the disk of a member', () => {
     assert.equal(drill.countOf(3, /Up to date in epoch 2/), 1);
   });
 
-  it('S12: lets it start again, whenever in its first election the power went', () => {
+  it('S12: allows a restart after a power cut at any point of the first election', () => {
     for (const at of [1, 3]) {
       playStruck({
         stage: () => undefined,
@@ -110,7 +110,7 @@ describe('the disk of a member', () => {
 });
 
 describe('a member that joins', () => {
-  it('S15: under load misses nothing, whenever it comes', () => {
+  it('S15: under load misses no transaction, regardless of when it joins', () => {
     playStruck({
       stage: (drill) => {
         settled(drill);
@@ -125,7 +125,7 @@ describe('a member that joins', () => {
     });
   });
 
-  it('S16: after it served readers alone has nothing of its own', () => {
+  it('S16: after read-only mode has no local changes, and catches up with a DIFF', () => {
     const drill = new Drill({ readOnlyAfterMs: 200, localSessions: 'upgrading' });
     settled(drill);
     drill.isolate(1);
@@ -143,7 +143,7 @@ describe('a member that joins', () => {
     assert.equal(drill.read(1, '/meanwhile-2'), 'x');
   });
 
-  it('S19: finds the leader, whatever rounds the others have been through', () => {
+  it('S19: finds the leader, regardless of the election rounds of the other members', () => {
     const drill = new Drill({ voterCount: 5 });
     settled(drill);
     for (const away of [5, 4]) {
@@ -167,7 +167,7 @@ describe('a member that joins', () => {
 });
 
 describe('the ports of a member', () => {
-  it('S17: who has no quorum port votes for others, and leads when it has one', () => {
+  it('S17: a member votes for others until it can open its quorum port, and then can lead', () => {
     const drill = new Drill({ voterCount: 3 });
     drill.net.listen(hostOf(3), QUORUM_PORT, () => DEAF);
     drill.start();
@@ -182,7 +182,7 @@ describe('the ports of a member', () => {
     assert.ok(drill.write(1, 1, '/served'));
   });
 
-  it('S17: who has no quorum port votes for nobody who lacks what it has', () => {
+  it('S17: a member without a quorum port never votes for a less up-to-date member', () => {
     const drill = new Drill({ voterCount: 3 });
     settled(drill);
     drill.server(2).kill();
@@ -200,7 +200,7 @@ describe('the ports of a member', () => {
     assert.equal(drill.read(2, '/unknown-to-2-2'), 'x');
   });
 
-  it('S17: the lead is not handed to who has no quorum port', () => {
+  it('S17: leadership is not transferred to a member without a quorum port', () => {
     const drill = new Drill({ voterCount: 3 });
     settled(drill);
     drill.net.listen(hostOf(2), QUORUM_PORT, () => DEAF);
@@ -211,7 +211,7 @@ describe('the ports of a member', () => {
     for (const sid of [1, 2]) assert.equal(drill.countOf(sid, /Leaving LEADING/), 0);
   });
 
-  it('S18: a host that does not answer holds up no election', () => {
+  it('S18: an unresponsive host does not delay an election', () => {
     const drill = new Drill({ voterCount: 5 });
     settled(drill);
     // Nobody is told, and dials of these hosts hang for 5 s.
@@ -226,7 +226,7 @@ describe('the ports of a member', () => {
     assert.ok(tookMs < 2000, `${tookMs} ms`);
   });
 
-  it('S20: garbage on the election and quorum ports is dropped, and nobody notices', () => {
+  it('S20: garbage on the election and quorum ports is dropped without disruption', () => {
     const drill = new Drill();
     settled(drill);
     drill.load([1, 2, 3], LOAD_US);
@@ -261,7 +261,7 @@ function observerLine(sid: number): string {
 }
 
 describe('the ensemble', () => {
-  it('S21: begins a new epoch before the counter of the old one is used up', () => {
+  it('S21: starts a new epoch before the zxid counter is exhausted', () => {
     playStruck({
       plan: { zxidsPerEpoch: 60 },
       stage: (drill) => {
@@ -282,7 +282,7 @@ describe('the ensemble', () => {
     });
   });
 
-  it('S22: has one configuration, also where a snapshot brought it, and keeps it', () => {
+  it('S22: agrees on one durable configuration, even if a member gets it in a snapshot', () => {
     playStruck({
       plan: { commitLogCount: 5, changes: CHANGING },
       stage: (drill) => {
@@ -310,7 +310,7 @@ describe('the ensemble', () => {
     });
   });
 
-  it('S23: a snapshot names every ACL of its znodes, whatever is created meanwhile', () => {
+  it('S23: a snapshot includes every ACL that its znodes use, despite concurrent creates', () => {
     const aclOf = (n: number) => [
       { perms: 1, scheme: 'ip', id: `10.0.1.${n}` },
       { perms: 31, scheme: 'world', id: 'anyone' },
@@ -351,7 +351,7 @@ describe('the ensemble', () => {
     });
   });
 
-  it('S24: has observers of small sids, which voters must dial and authenticate to', () => {
+  it('S24: supports observers with low sids, which voters must dial and authenticate to', () => {
     const drill = new Drill({ voterCount: 4, quorumSasl: true, changes: CHANGING });
     drill.start(1, 2, 3, 4);
     drill.settle();

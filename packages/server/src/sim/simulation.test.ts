@@ -53,13 +53,13 @@ describe('simulate', () => {
     assert.ok(plan.changes.everyUs > 0 && plan.hierarchy.groups.length > 0);
   });
 
-  it('gives a history no second id if a leader did not pass on the first (seed 1660)', () => {
+  it('assigns no second history id if a leader did not propagate the first (seed 1660)', () => {
     const { failure, plan } = simulate(1660, null);
     assert.equal(failure, null);
     assert.deepEqual(plan.undeclared, [3, 6]);
   });
 
-  it('does not announce a hand-over to Apache members that joined during it (seed 3031)', () => {
+  it('announces no leadership transfer to Apache members that join during it (seed 3031)', () => {
     const { failure, plan } = simulate(3031, null);
     assert.equal(failure, null);
     assert.deepEqual(plan.undeclared, [3]);

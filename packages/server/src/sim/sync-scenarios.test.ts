@@ -61,8 +61,8 @@ const AT_LEARNER = {
   'its leader dies': kill(3),
 };
 
-describe('a member with a tail that was never committed', () => {
-  it('S1: cuts it off, although it is in memory and in the log', () => {
+describe('a member with an uncommitted log tail', () => {
+  it('S1: truncates it, even though it is both in memory and in the log', () => {
     playStruck({
       stage: (drill) => {
         withTail(drill);
@@ -81,7 +81,7 @@ describe('a member with a tail that was never committed', () => {
     });
   });
 
-  it('S2: that leads with it and dies before a quorum has it leaves no trace of it', () => {
+  it('S2: leaves no trace of it if it leads and crashes before a quorum has the tail', () => {
     playStruck({
       // A snapshot is due all the time.
       plan: { snapCount: 2 },
@@ -103,7 +103,7 @@ describe('a member with a tail that was never committed', () => {
     });
   });
 
-  it('S4: that leads with it serves it only when a quorum has it on disk', () => {
+  it('S4: as leader, serves it only after a quorum has it on disk', () => {
     playStruck({
       stage: withTailOnDisk,
       begin: (drill) => drill.start(1, 3),
@@ -120,10 +120,10 @@ describe('a member with a tail that was never committed', () => {
   });
 });
 
-describe('a member that gets a snapshot', () => {
+describe('a member that receives a snapshot', () => {
   const behind = (drill: Drill): void => withOneBehind(drill, MORE_THAN_IT_HOLDS);
 
-  it('S3: has on disk what it has in memory, wherever that breaks off', () => {
+  it('S3: keeps disk and memory consistent if the transfer is interrupted at any point', () => {
     playStruck({
       plan: SHORT_LOG,
       stage: behind,
@@ -134,7 +134,7 @@ describe('a member that gets a snapshot', () => {
     });
   });
 
-  it('S5: gets it of one moment, although clients go on writing', () => {
+  it('S5: receives a point-in-time state despite concurrent writes', () => {
     playStruck({
       plan: SHORT_LOG,
       stage: (drill) => {
@@ -149,7 +149,7 @@ describe('a member that gets a snapshot', () => {
     });
   });
 
-  it('S9: and had another history before leads with the new one alone', () => {
+  it('S9: discards its previous history, and uses only the new one as leader', () => {
     playStruck({
       plan: SHORT_LOG,
       stage: (drill) => {
@@ -174,10 +174,10 @@ describe('a member that gets a snapshot', () => {
   });
 });
 
-describe('a member that gets a history', () => {
+describe('a member that receives a DIFF', () => {
   const behind = (drill: Drill): void => withOneBehind(drill, 4);
 
-  it('S6: under load is counted, and its leader stays', () => {
+  it('S6: under load counts toward the quorum, and its leader does not step down', () => {
     playStruck({
       stage: (drill) => {
         behind(drill);
@@ -193,7 +193,7 @@ describe('a member that gets a history', () => {
     });
   });
 
-  it('S7: on a slow disk takes what is committed meanwhile', () => {
+  it('S7: on a slow disk also receives the transactions committed during the sync', () => {
     playStruck({
       stage: (drill) => {
         behind(drill);
@@ -207,7 +207,7 @@ describe('a member that gets a history', () => {
     });
   });
 
-  it('S10: claims its epoch only with the history that belongs to it', () => {
+  it('S10: updates its current epoch only once the history of that epoch is durable', () => {
     playStruck({
       stage: behind,
       begin: (drill) => drill.start(1),
@@ -223,7 +223,7 @@ describe('a member that gets a history', () => {
     });
   });
 
-  it('S14: passes on what it got without a hole', () => {
+  it('S14: later sends the received transactions to another member without a gap', () => {
     playStruck({
       stage: (drill) => {
         settled(drill);
@@ -246,7 +246,7 @@ describe('a member that gets a history', () => {
   });
 });
 
-describe('a member that gets a history from the log files', () => {
+describe('a member that receives a DIFF from the log files', () => {
   const LOG_FILES = { ...SHORT_LOG, snapshotSizeFactor: 0 };
   const behind = (drill: Drill): void => withOneBehind(drill, MORE_THAN_IT_HOLDS);
   const isFromLog = (drill: Drill): void => {

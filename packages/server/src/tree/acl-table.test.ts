@@ -62,7 +62,7 @@ test('AclTable refuses to release an unreferenced list', () => {
   assert.throws(() => table.release(id), /Cannot release ACL 1/);
 });
 
-test('AclTable knows the open ACL of built-in znodes without an entry', () => {
+test('AclTable resolves the open ACL of built-in znodes without a table entry', () => {
   const table = new AclTable();
   assert.equal(table.get(ACL_ID_OPEN), OPEN_ACL_UNSAFE);
   table.retainId(ACL_ID_OPEN);

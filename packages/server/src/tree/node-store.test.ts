@@ -85,7 +85,7 @@ test('NodeStore finds a znode by the bytes of its path at any buffer offset', ()
   assert.equal(tree.nodes.isAt(ref, bytes, 2, bytes.length - 1), true);
 });
 
-test('NodeStore shows a cversion that counts creates and deletes, and only session owners', () => {
+test('NodeStore counts creates and deletes in cversion, and shows only sessions as owners', () => {
   const rows: [string, number, number, number, number][] = [
     ['persistent', 0, 0, 0, 0],
     ['ephemeral', 0x01000012, -5, 0x01000012, -5],

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { OwnedNodes } from './owned-nodes.ts';
 import { NodeKind, nodeKind } from './owner.ts';
 
-test('nodeKind tells the kinds apart by the stored owner', () => {
+test('nodeKind derives the kind of a znode from its stored owner', () => {
   const rows: [number, number, boolean, NodeKind][] = [
     [0, 0, true, NodeKind.PERSISTENT],
     [0, 1, true, NodeKind.EPHEMERAL],
@@ -21,7 +21,7 @@ test('nodeKind tells the kinds apart by the stored owner', () => {
   }
 });
 
-test('OwnedNodes forgets an owner with its last znode', () => {
+test('OwnedNodes removes an owner when its last znode is removed', () => {
   const owned = new OwnedNodes(true);
   owned.add(11, 1, 2);
   owned.add(12, 1, 2);

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SessionTable } from './session-table.ts';
 
-test('SessionTable keeps the timeout of each session, for any halves of its id', () => {
+test('SessionTable keeps the timeout of each session, for any high and low id bits', () => {
   const table = new SessionTable();
   const rows: [number, number, number][] = [
     [0x01000000, 1, 4000],
@@ -20,7 +20,7 @@ test('SessionTable keeps the timeout of each session, for any halves of its id',
   assert.deepEqual(walked, [rows[0], rows[1], rows[2], rows[3]]);
 });
 
-test('SessionTable counts a session once, and forgets it once', () => {
+test('SessionTable counts a session once if added twice, and removes it only once', () => {
   const table = new SessionTable();
   table.put(1, 2, 100);
   table.put(1, 2, 200);

@@ -135,7 +135,7 @@ test('TreeLoader treats negative counts as zero, as Java does', () => {
   assert.equal(load(body).loader.ended, true);
 });
 
-test('TreeLoader gives ACLs ids of our own, drops unused ones, keeps unknown ones apart', () => {
+test('TreeLoader renumbers ACLs, drops unused ones, and keeps unknown ACL ids distinct', () => {
   const big = 2 ** 40 + 3;
   const { tree } = load(
     bodyOf(

@@ -62,7 +62,7 @@ describe('a leader with fast failure detection', () => {
     assert.deepEqual(java.take(), ['PING 100000000']);
   });
 
-  it('closes a silent learner that agreed to it, and steps down without a quorum', () => {
+  it('closes a silent learner that agreed to detection, and steps down without a quorum', () => {
     const { rig, two } = leaderRig();
     answer(rig, two);
     pass(rig, DETECTION_MS - NOTICE_MS);
@@ -113,7 +113,7 @@ describe('a leader with fast failure detection', () => {
     assert.notEqual(own.two.closedFor, null);
   });
 
-  it('reads the leading touch table, and refuses an invalid trailer', () => {
+  it('reads the touch table at the start of a ping, and refuses an invalid trailer', () => {
     const { rig, two } = leaderRig();
     rig.host.takeDeeds();
     rig.packet(two, PacketType.PING, 0, bytesOf('00000001000000020000 0fa0 00000000'));
@@ -164,7 +164,7 @@ describe('a learner with fast failure detection', () => {
     assert.equal(bytesToHex(rig.host.touches), '000000010000000200000fa0');
   });
 
-  it('disconnects from a silent leader that agreed to it', () => {
+  it('disconnects from a silent leader that agreed to detection', () => {
     const rig = learnerRig();
     rig.hear(PacketType.PING, z(1, 0), bytesOf('00000000'));
     passLearner(rig, DETECTION_MS - NOTICE_MS);

@@ -10,13 +10,13 @@ function even(pace: MemberPace, fromMs: number, ms: number): number {
   return fromMs + ms;
 }
 
-test('a process that runs evenly has no pauses', () => {
+test('a process whose event loop runs on time has no pauses', () => {
   const pace = new MemberPace(1500);
   even(pace, 0, 10_000);
   assert.deepEqual([pace.lagMs, pace.floorMs, pace.pingMs], [0, 0, 250]);
 });
 
-test('a late turn reports its delay, and the floor is twice the pause', () => {
+test('a late event loop turn is reported as lag, and the timeout floor is twice the pause', () => {
   const pace = new MemberPace(1500);
   const now = even(pace, 0, 1000);
   pace.onTurn(325, now + 325);
@@ -26,7 +26,7 @@ test('a late turn reports its delay, and the floor is twice the pause', () => {
   assert.equal(pace.lagMs, 0);
 });
 
-test('a slow sync of the log counts like a late turn', () => {
+test('a slow log sync counts as a pause, like a late event loop turn', () => {
   const pace = new MemberPace(1500);
   let now = even(pace, 0, 1000);
   pace.onSync(1000);
@@ -34,7 +34,7 @@ test('a slow sync of the log counts like a late turn', () => {
   assert.ok(pace.floorMs >= 2000 && pace.floorMs <= 2700, `${pace.floorMs}`);
 });
 
-test('one pause in a thousand slots is ignored, but two raise the floor', () => {
+test('one pause in a thousand time slots is ignored, but two raise the timeout floor', () => {
   const pace = new MemberPace(1500);
   let now = even(pace, 0, 101_000);
   now += 200;

@@ -14,7 +14,7 @@ const vote: Vote = {
   peerEpoch: 1,
 };
 
-test('OtherHistories records whether each member heard in this election has a history id', () => {
+test('OtherHistories records whether each member seen in this election has a history id', () => {
   const histories = new OtherHistories();
   assert.equal(histories.knowsNoId(2), false, 'it may be away, and know one');
   histories.onVote(2, vote, { id: 77, since: 0 });

@@ -49,7 +49,7 @@ test('S2: a learner that is not known to drop dirty snapshots gets SNAP in place
   assert.equal(zabra.take()[1], 'TRUNC 100000002 x');
 });
 
-test('S3: nothing goes on behind SNAP or TRUNC before the disk stands where memory does', () => {
+test('S3: after SNAP or TRUNC, no packet is processed until the disk matches memory', () => {
   const rig = new LearnerFixture();
   rig.discover();
   rig.hear(SNAP, z(1, 9));
@@ -60,7 +60,7 @@ test('S3: nothing goes on behind SNAP or TRUNC before the disk stands where memo
   assert.deepEqual(rig.host.storage.takeAsked(), ['acceptedEpoch 2', 'sync']);
 });
 
-test('S4, S10: history, then currentEpoch, then the word; a crash between leaves no lie', () => {
+test('S4, S10: for crash safety, the history is stored, then currentEpoch, before the ACK', () => {
   const rig = new LearnerFixture();
   rig.discover();
   rig.hear(DIFF, z(1, 1));
@@ -78,7 +78,7 @@ test('S4, S10: history, then currentEpoch, then the word; a crash between leaves
   assert.deepEqual(rig.link.take(), ['ACK 200000000']);
 });
 
-test('S5: NEWLEADER follows the complete body, which shows one point in time', () => {
+test('S5: NEWLEADER follows the complete sync data, which reflects one point in time', () => {
   const rig = new LeaderFixture();
   rig.host.limits.queueBytesMax = 1 << 22;
   rig.host.holds([z(1, 5)], 1);
@@ -108,7 +108,7 @@ test('S5: NEWLEADER follows the complete body, which shows one point in time', (
   ]);
 });
 
-test('S6, leader: ACKs before that of NEWLEADER are not taken for it, and count behind it', () => {
+test('S6, leader: an early ACK is not mistaken for that of NEWLEADER, and counts after it', () => {
   const rig = new LeaderFixture();
   rig.establish();
   const zxid = rig.propose();
@@ -123,7 +123,7 @@ test('S6, leader: ACKs before that of NEWLEADER are not taken for it, and count 
   assert.deepEqual(early.take(), ['UPTODATE ffffffffffffffff', 'COMMIT 100000001']);
 });
 
-test('S6, learner: the first ACK is that of NEWLEADER, whatever the log says sooner', () => {
+test('S6, learner: NEWLEADER is acknowledged first, even if a proposal is on disk earlier', () => {
   const rig = new LearnerFixture();
   rig.discover();
   rig.hear(DIFF, 0);
@@ -138,7 +138,7 @@ test('S6, learner: the first ACK is that of NEWLEADER, whatever the log says soo
   assert.deepEqual(rig.link.take(), ['ACK 200000001']);
 });
 
-test('S7, leader: between NEWLEADER and UPTODATE leave neither proposals nor commits', () => {
+test('S7, leader: no proposals or commits are sent between NEWLEADER and UPTODATE', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   const before = rig.propose('before');
@@ -158,7 +158,7 @@ test('S7, leader: between NEWLEADER and UPTODATE leave neither proposals nor com
   ]);
 });
 
-test('S7, learner: a COMMIT between NEWLEADER and UPTODATE finds its proposal', () => {
+test('S7, learner: a COMMIT between NEWLEADER and UPTODATE is matched to its proposal', () => {
   const rig = new LearnerFixture();
   rig.discover();
   rig.hear(DIFF, 0);
@@ -172,7 +172,7 @@ test('S7, learner: a COMMIT between NEWLEADER and UPTODATE finds its proposal', 
   assert.deepEqual(deeds, ['ensemble cfg', 'commit 200000001', 'serving 2', 'commit 200000002']);
 });
 
-test('S8: a role that is over neither logs, nor speaks, nor takes a late completion', () => {
+test('S8: a stopped role logs nothing, sends nothing, and ignores late disk completions', () => {
   const rig = new LearnerFixture();
   rig.serve();
   rig.hear(PROPOSAL, z(2, 1), 'x');
@@ -186,7 +186,7 @@ test('S8: a role that is over neither logs, nor speaks, nor takes a late complet
   assert.deepEqual([rig.host.storage.takeAsked(), rig.host.takeDeeds()], [[], []]);
 });
 
-test('S13: what was synchronised is applied before the word that speaks of it', () => {
+test('S13: synchronised transactions are applied before NEWLEADER is acknowledged', () => {
   const rig = new LearnerFixture();
   rig.discover();
   rig.hear(DIFF, z(1, 2));
@@ -202,7 +202,7 @@ test('S13: what was synchronised is applied before the word that speaks of it', 
   assert.deepEqual(rig.link.take(), ['ACK 200000000']);
 });
 
-test('S14: what a learner takes over it can pass on: its committed log has no hole', () => {
+test('S14: a learner adds synchronised transactions to its committed log without gaps', () => {
   const rig = new LearnerFixture();
   rig.host.holds([z(1, 1)], 1);
   rig.discover();
@@ -220,7 +220,7 @@ test('S14: what a learner takes over it can pass on: its committed log has no ho
   assert.deepEqual(zxids, [z(1, 1), z(1, 2), z(1, 3), z(2, 1)]);
 });
 
-test('S15: no transaction falls between the sync decision and the registration', () => {
+test('S15: no transaction is lost between the sync decision and learner registration', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   const zxids = [1, 2, 3].map(() => rig.propose());
@@ -356,7 +356,7 @@ test('a proposal that a follower acknowledged is never truncated while the ACK m
   assert.equal(again.closedFor, null);
 });
 
-test('S11: a TRUNC that the disk cannot do is never taken for done', () => {
+test('S11: a TRUNC that fails on disk is never treated as successful', () => {
   const rig = new LearnerFixture();
   rig.host.holds([z(1, 5)], 1);
   rig.discover();

@@ -39,10 +39,10 @@ function withoutLastLogOfEpoch(...lines: string[]): kit.Member {
   return member;
 }
 
-describe('the doctor and damage', () => {
+describe('the doctor on damaged data', () => {
   it('finds nothing in intact files', () => expectFindings(copy(), []));
 
-  it('detects a missing log file by its link, and reports who repairs it', async () => {
+  it('detects a missing log file by its link, and reports if auto-repair applies', async () => {
     await expectFindings(
       withoutLastLogOfEpoch(),
       ['FILE-DAMAGED', 'HISTORY-REFUSED'],

@@ -150,7 +150,7 @@ describe('a merge', () => {
     return made;
   }
 
-  it('needs to know where the logs of a quorum end, and can be repeated', async () => {
+  it('requires the last zxid of a quorum of members, and can be repeated', async () => {
     const [one, two, erased] = [await member(1), await member(2), kit.configure(root, 3)];
     const copy = kit.configure(path.join(root, 'copy'), 1);
     fs.cpSync(one.snap, copy.snap, { recursive: true });
@@ -201,7 +201,7 @@ describe('a merge', () => {
     assert.deepEqual(await stored(one), { digest: last.digest, historyId: 7 });
   });
 
-  it('remembers an accepted loss, wherever it is interrupted', async () => {
+  it('remembers accepted data loss after an interruption at any point', async () => {
     for (let steps = 0, isDone = false; !isDone; steps += 4) {
       fs.rmSync(root, { recursive: true });
       const [one, two] = [await member(1), await member(2)];
@@ -250,7 +250,7 @@ describe('a merge', () => {
     await assert.rejects(run([one, other], true), /they differ at 0x100000001/);
   });
 
-  it('stops at a gap that all members have, which only digests show', async () => {
+  it('fails on a gap in the logs of all members that only digests reveal', async () => {
     const gapped = txns.filter(({ zxid }, index) => epochOf(zxid) === 2 || index < 2);
     const members = [await member(1, gapped), await member(2, gapped)];
     for (const one of members) kit.makeApache(one);

@@ -179,7 +179,7 @@ test('a piped shell that quits closes the session and keeps the last exit code',
   assert.deepEqual([server.closedCount, server.abandonedCount], [1, 0]);
 });
 
-test('exit is quit', async () => {
+test('exit is an alias for quit', async () => {
   const { stdout, exitCode } = await replay(new FakeServer(), [], 'ls /\nexit\nls /\n');
   assert.equal(exitCode, 0);
   assert.equal(stdout.match(/^\[.*zookeeper\]$/gm)?.length, 1);

@@ -67,7 +67,7 @@ describe('loadHistory', () => {
     fs.rmSync(home, { recursive: true });
   });
 
-  it('returns the state after that transaction, while a server is running', async () => {
+  it('returns the state after a given transaction, while a server is running', async () => {
     for (const { zxid, contents } of states) {
       const { store, cut } = await loadHistory(home, { zxid });
       assert.equal(cut?.zxid, zxid);
@@ -76,7 +76,7 @@ describe('loadHistory', () => {
     }
   });
 
-  it('selects the cut by transaction time', async () => {
+  it('selects the last transaction to load by timestamp', async () => {
     const { cut } = await loadHistory(home, { zxid: 30 });
     const timeMs = cut?.timeMs ?? 0;
     const { cut: same } = await loadHistory(home, { timeMs });

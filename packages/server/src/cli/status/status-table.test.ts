@@ -161,7 +161,7 @@ describe('limits', () => {
     assert.deepEqual([ok, warnings.length], [true, 3]);
   });
 
-  it('are a fault when a sequence counter is almost at its end', () => {
+  it('cause a fault when a sequence counter is about to overflow', () => {
     assert.match(evaluate(near(0, 0.95, 0)).faults.join(), /^A sequence counter is at 95% /);
   });
 });

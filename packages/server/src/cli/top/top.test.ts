@@ -55,7 +55,7 @@ it('explains why a member has no report', async (test) => {
   }
 });
 
-it('uses the report without paths if they are not enabled', async (test) => {
+it('falls back to the topc report if topp is not enabled', async (test) => {
   const topc = JSON.stringify(report(null, 5));
   const hidden = await ask(test, { srvr: OURS, topp: refused('topp'), topc });
   assert.deepEqual(hidden.report, report(null, 5));

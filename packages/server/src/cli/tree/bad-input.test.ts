@@ -130,7 +130,7 @@ describe('zabra tree', () => {
   });
 });
 
-it('a path deleted during the copy is skipped, and a second run gives the same', async () => {
+it('skips a path deleted during the copy, and a second run changes nothing', async () => {
   class Vanishing extends PlainTree {
     override async read(paths: readonly string[]): Promise<readonly (Znode | null)[]> {
       const found = await super.read(paths);
@@ -154,7 +154,7 @@ it('imports an export whose name is that of a configuration file', async () => {
   assert.match(await run('import', file, 'HERE/from-conf'), /^0 1 znode created/);
 });
 
-it('imports a znode whose data only just fits a request', async () => {
+it('imports a znode whose data is just below the request size limit', async () => {
   const file = path.join(home, 'largest.yaml');
   await client.create('/l1');
   await client.setData('/l1', 'x'.repeat(1_048_550));

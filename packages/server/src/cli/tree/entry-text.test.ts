@@ -81,7 +81,7 @@ it('B10, B11: whitespace, commas in an ACL, and a child named zookeeper survive'
     await expectIdentity({ '/zookeeper': { data: Buffer.from(text), acl } }, 7);
 });
 
-it('a tree larger than the parts and the spool memory also round-trips', () => {
+it('a tree that exceeds the chunk size and the spool memory also round-trips', () => {
   const znodes = Array.from({ length: 20_000 }, (_, n) => {
     const data = Buffer.alloc(n === 77 ? 5 << 20 : n % 600, n % 3 === 0 ? 0xff : 'a\nb');
     return [`/p${n % 7}/n${n}`, { data }] as const;

@@ -65,7 +65,7 @@ for (const command of [copy, move]) {
   });
 }
 
-it('an export or a copy that a move overtakes fails, or is complete', async () => {
+it('an export or copy that races with a move either fails or is complete', async () => {
   const readers = [
     (from: Target) => copy(from, at(`${from.root}-copy`), {}, progress, silent),
     async (from: Target) => {
@@ -104,7 +104,7 @@ it('an interrupted move is not resumed with another target', async () => {
   await assert.rejects(move(at('/typo'), at('/people'), {}, progress, silent), /other servers/);
 });
 
-it('a source that cannot have a marker is not mirrored', async () => {
+it('mv --mirror is refused if the marker cannot be created in the source', async () => {
   await Promise.all([fill('/unmarked', ['a']), fill('/only', ['a', 'moved'])]);
   await client.setACL('/unmarked', [{ scheme: 'world', id: 'anyone', perms: 27 }]);
   const mirroring = move(at('/unmarked'), at('/only'), { mirror: true }, progress, silent);
@@ -112,7 +112,7 @@ it('a source that cannot have a marker is not mirrored', async () => {
   assert.equal(await client.getAllChildrenNumber('/only'), 2);
 });
 
-it('a finished move is not mirrored again from parents that a client has recreated', async () => {
+it('repeating a finished mv --mirror is refused if a client recreated the parents', async () => {
   await fill('/done', NAMES);
   const mirror = () => move(at('/done'), at('/arrived'), { mirror: true }, progress, silent);
   await mirror();
@@ -123,7 +123,7 @@ it('a finished move is not mirrored again from parents that a client has recreat
   assert.equal(await client.getAllChildrenNumber('/arrived'), NAMES.length);
 });
 
-it('a znode that is created during a move keeps its ACL, wherever that is killed', async () => {
+it('a znode created during a move keeps its ACL if the move is killed at any point', async () => {
   const acl = [{ scheme: 'ip', id: '127.0.0.0/8', perms: 31 }];
   for (let step = 0, isKilled = true; isKilled; step++) {
     const [from, to] = [`/from${++count}`, `/to${count}`];
@@ -150,7 +150,7 @@ it('a znode that is created during a move keeps its ACL, wherever that is killed
   }
 });
 
-it('moving back what a killed move has copied keeps the data and ACL of the original', async () => {
+it('reversing a killed move preserves the original data and ACL', async () => {
   const acl = [{ scheme: 'ip', id: '127.0.0.0/8', perms: 31 }];
   for (let step = 0, isKilled = true; isKilled; step++) {
     const [from, to] = [`/from${++count}`, `/to${count}`];
@@ -408,7 +408,7 @@ it('B10: a znode named zookeeper is compared, and never copied over the real one
   await assert.rejects(copy(from, at('/'), {}, progress, silent), /would replace the system znode/);
 });
 
-it('B12: an entry without data keeps the data, and a large counter is refused', async () => {
+it('B12: an entry without data keeps existing data, and a large counter is refused', async () => {
   await fill('/b12', ['a', 'b', 'c']);
   const text = '/a: {}\n/b:\n  acl: world:anyone:ra\n/c:\n/jobs/: 50000000\n/z/: 3\n';
   const from = { tree: await readExport([Buffer.from(text)], 'x.yaml'), root: '/' };

@@ -38,7 +38,7 @@ for (const text of ['', 'zk1:2181/a//b', 'zk1:2181/a/../b', 'http://zk1:8080/'])
   });
 }
 
-it('a file is not accepted instead of servers, and other files are not overwritten', (t) => {
+it('rejects a location that is both an address and a file, and unsafe output files', (t) => {
   const [before, directory] = [process.cwd(), fs.mkdtempSync(`${os.tmpdir()}/zabra-`)];
   t.after(() => {
     process.chdir(before);

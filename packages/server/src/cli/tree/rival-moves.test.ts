@@ -106,7 +106,7 @@ it('an invalid ACL erases nothing', async () => {
   assert.equal(await getText(client, '/typo'), 'precious');
 });
 
-it('the old data of a target never gets new readers, whichever request fails', async () => {
+it('the new ACL never exposes the old data of a target, whichever request fails', async () => {
   const own = { scheme: 'ip', id: '127.0.0.0/8', perms: 31 };
   for (const [scheme, id] of [
     ['world', 'anyone'],

@@ -89,7 +89,7 @@ describe('TreeCopy', () => {
     );
   });
 
-  it('leaves ephemerals out, and keeps the numbers of sequential children', async () => {
+  it('skips ephemerals, and preserves the numbers of sequential children', async () => {
     const [from, to] = [fresh(), fresh()];
     await client.create(from);
     for (let n = 0; n < 3; n++) await client.create(`${from}/job-`, 'x', { sequential: true });

@@ -8,7 +8,7 @@ import { DeletionCounts } from './deletion-counts.ts';
 
 const DELETED = { znode: { data: null } as Znode, zxid: 1, isReadable: true };
 
-it('follows a slow deletion through all branches, and stops at a pause', () => {
+it('groups a slow recursive deletion across branches, and splits it at a pause', () => {
   const [deleted, counts] = [new DeletedZnodes('/r'), new DeletionCounts('/')];
   const paths = ['/r/a/x', '/r/a', '/r/b/1', '/r/b/2', '/r/b', '/r'];
   let count = 0;

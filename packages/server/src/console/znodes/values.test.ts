@@ -43,12 +43,12 @@ it("keeps every value through a browser's text area", () => {
   fc.assert(property, { seed: 1, numRuns: 2000 });
 });
 
-it('keeps null apart from empty data', () => {
+it('distinguishes null from empty data', () => {
   assert.equal(bytesOf(valueOf(null)), null);
   assert.deepEqual(bytesOf(valueOf(new Uint8Array(0))), Buffer.alloc(0));
 });
 
-it('expands up to the limit, and no further', () => {
+it('decompresses values only up to the size limit', () => {
   for (const pack of [gzipSync, deflateSync]) {
     assert.equal(expand(pack(Buffer.alloc(EXPANDED_BYTES_MAX))).bytes.length, EXPANDED_BYTES_MAX);
     const { form, compression, refusal } = valueOf(pack(Buffer.alloc(EXPANDED_BYTES_MAX + 1)));

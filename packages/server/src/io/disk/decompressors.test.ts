@@ -127,7 +127,7 @@ test('SnappyDecompressor reads literals and copies of every kind', () => {
   }
 });
 
-test('SnappyDecompressor reads chunks that are split anywhere, and knows where it may end', () => {
+test('SnappyDecompressor reads chunks split at any point, and detects a truncated stream', () => {
   const chunks = [0, 0, 0, 5, 3, 2 << 2, 1, 2, 3, 0, 0, 0, 3, 1, 0, 7];
   const stream = Uint8Array.from([...SNAPPY_HEADER, ...chunks]);
   for (const cut of [1, 3, 100]) {
@@ -142,7 +142,7 @@ test('SnappyDecompressor reads chunks that are split anywhere, and knows where i
   assert.notEqual(decompress(decompressors.snappy(), bad, 100, 2).error, null);
 });
 
-test('SnappyDecompressor survives any block, and returns only as many bytes as it declares', () => {
+test('SnappyDecompressor either rejects an arbitrary block or returns its declared length', () => {
   const prng = new Prng(5);
   for (let round = 0; round < 2000; round++) {
     const block = Array.from({ length: 2 + prng.below(12) }, () => {

@@ -59,7 +59,7 @@ describe('LogConsole', { concurrency: true, timeout: 60_000 }, () => {
     });
   }
 
-  it('keeps the order if both are one pipe', async (t) => {
+  it('preserves line order if stdout and stderr share a pipe', async (t) => {
     const child = await logging(t, 5000, '(n % 3 ? stdout : stderr).write(line)', '2>&1');
     assert.equal(countOf(await text(child.stdout)), 5000);
   });
@@ -85,7 +85,7 @@ describe('LogConsole', { concurrency: true, timeout: 60_000 }, () => {
   });
 
   // The pipes of `spawn` are sockets; that of a shell or a container is written without a thread.
-  it('does the same for a blocking FIFO', async (t) => {
+  it('does not wait for the reader of a blocking FIFO, and loses nothing at exit', async (t) => {
     const child = await logging(t, 5000, `${BLOCKING}; stdout.write(line)`, '| cat');
     assert.equal(countOf(await text(child.stdout)), 5000);
   });
@@ -124,7 +124,7 @@ describe('LogConsole', { concurrency: true, timeout: 60_000 }, () => {
     assert.equal(await text(child.stdout), 'out of descriptors');
   });
 
-  it('discards lines without a message if the reader is gone', async (t) => {
+  it('silently discards lines if the reader has closed the pipe', async (t) => {
     const child = await logging(t, 5000, 'stdout.write(line)');
     child.stdout.destroy();
     assert.deepEqual([await text(child.stderr), await child.exit], ['', [7, null]]);

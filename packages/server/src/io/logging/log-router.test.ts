@@ -72,7 +72,7 @@ it("log4j's enhanced layout has long conversion words", async () => {
   assert.equal(stdout, '12:00 INFO  [main] Leader text');
 });
 
-it('white space at the end of a pattern or of a text to match counts', async () => {
+it('trailing white space in a pattern or a filter string is significant', async () => {
   const head = `log4j.rootLogger=INFO,A
     own.pattern=%m\\n
     log4j.appender.A=org.apache.log4j.ConsoleAppender
@@ -102,7 +102,7 @@ it("%replace reads Java's expressions, and hides the text if it cannot", async (
   }
 });
 
-describe('one warning, and no lost line, for', () => {
+describe('logs one warning and loses no line for a problem with', () => {
   const rows: readonly [what: string, configuration: string, warning: RegExp][] = [
     ['an element', onConsole('', '<turboFilter><a/></turboFilter>'), /<turboFilter> in line 1 of/],
     ['a condition', onConsole('', '<if condition="x"><then/></if>'), /ignoring <if>/],
@@ -245,7 +245,7 @@ describe('the audit log', () => {
     assert.equal((await outputOf(rig, [audit('x')]))['a'], 'x\n');
   });
 
-  it('prevents a start only for the files for which version 0.2.0 did', () => {
+  it('prevents startup only for configuration files that version 0.2.0 also refused', () => {
     const required = (text: string, properties: Record<string, string> = isOn) => {
       return rigOf(text, properties).plan.requiredFiles.map((file) => path.basename(file));
     };
@@ -311,7 +311,7 @@ describe('a configuration file', () => {
     assert.equal(stdout, '2031-05-20 12:00:00,000 [myid:3] - INFO  [main:Leader@0] - LEADING\n');
   });
 
-  it('with any part cut out still gives a log, and changes no existing file', async () => {
+  it('with any part removed still produces a log, and changes no existing file', async () => {
     const limits = '<maxFileSize>1KB</maxFileSize><maxHistory>3</maxHistory>';
     const whole = fc.constantFrom(
       rolling('SizeAndTimeBased', 'a.%d{yyyy-MM-dd}.%i.gz', limits),

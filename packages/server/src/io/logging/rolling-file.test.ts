@@ -62,7 +62,7 @@ describe('a file without a size limit is not rolled at 10 MB', () => {
 });
 
 describe('rolling by size', () => {
-  it('rolls within the lines of one turn', async () => {
+  it('rolls between lines that are written in the same turn', async () => {
     const files = await log(rigOf(WINDOW), '1 2 3 4');
     assert.deepEqual(files, { 'a.log': '4\n', 'old/a.1': '3\n', 'old/a.2': '2\n' });
   });

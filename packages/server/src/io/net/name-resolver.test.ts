@@ -47,7 +47,7 @@ async function knownName() {
 }
 
 describe('NameResolver without DNS', () => {
-  it('uses the last address, warns once, and updates it with the first answer', async () => {
+  it('uses the last known address, warns once, and updates it when DNS recovers', async () => {
     const { resolver, answered, warnings } = await knownName();
     for (let round = 0; round < 2; round++) {
       assert.equal(await answered(resolver.resolve('zk'), 'EAI_AGAIN'), '10.0.0.1');
@@ -68,7 +68,7 @@ describe('NameResolver without DNS', () => {
     assert.equal(await answered(resolver.resolve('zk'), 'EAI_AGAIN'), '10.0.0.2');
   });
 
-  it('trusts that a name was removed, except for its own listeners', async () => {
+  it('does not use the cached address of a removed name, except for its listeners', async () => {
     const { resolver, answered } = await knownName();
     assert.equal(await answered(resolver.resolve('zk'), 'ENOTFOUND'), 'ENOTFOUND');
     assert.equal(await answered(resolver.resolve('zk'), 'EAI_AGAIN'), 'EAI_AGAIN');

@@ -20,7 +20,7 @@ function nameOf(...rdns: readonly (readonly Buffer[])[]): Buffer {
 }
 
 describe('distinguishedName', () => {
-  it('knows the nine keywords of RFC 2253, and writes others as numbers and bytes', () => {
+  it('uses the nine RFC 2253 keywords, and writes other attributes as OID and hex', () => {
     const rows = [
       [CN, 'CN=v'],
       ['2.5.4.6', 'C=v'],

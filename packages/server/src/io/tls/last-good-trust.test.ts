@@ -29,7 +29,7 @@ it('keeps the last intact truststore, also one that no login has used', (test) =
   assert.equal(trust.anchors(), ours.pem);
 });
 
-it('trusts nobody until the truststore has been usable', () => {
+it('trusts no peer until the truststore has loaded successfully once', () => {
   const settings = { ...SETTINGS, trustFile: writePem(directory, 'empty.pem', '') };
   const trust = new LastGoodTrust(settings, () => {});
   assert.throws(() => trust.anchors(), /no certificate/);

@@ -86,7 +86,7 @@ describe('PemFiles', () => {
     });
   }
 
-  it('reads PEM files as editors and templates leave them', async () => {
+  it('accepts PEM files with formatting left by editors and templates', async () => {
     const forms: readonly ((text: string) => string | Buffer)[] = [
       (text) => `\uFEFF${text.replaceAll('\n', '\r\n')}`,
       (text) => `0 s:CN = server\n${text}`,

@@ -234,7 +234,7 @@ describe('QuorumTls', () => {
     });
   }
 
-  it('takes a certificate that names nobody here, and says so once, at both ends', async () => {
+  it('accepts a certificate with no matching host name, and warns once on each side', async () => {
     const shared = { keyFile: files.nameless, ...hostChecks('warn') };
     const [from, to] = [await server(shared), await server(shared)];
     for (let count = 0; count < 3; count++) assert.equal(await talk(from, to), '<hello>');
@@ -291,7 +291,7 @@ describe('QuorumTls', () => {
     assert.equal(await readToEnd(silent), '');
   });
 
-  it('serves others while one is silent', async () => {
+  it('serves other peers while one connection sends nothing', async () => {
     const [from, to] = [await server(), await server({ takesPlain: true })];
     const silent = await to.world.connect();
     assert.equal(await talk(from, to), '<hello>');

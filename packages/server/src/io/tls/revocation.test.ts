@@ -64,7 +64,7 @@ describe('a revocation check', () => {
     assert.equal(await verdict(trust, leaf), 'good');
   });
 
-  it('warns of a silent responder, and then goes straight to the CRL', async (test) => {
+  it('warns of an unresponsive OCSP responder, and then uses the CRL directly', async (test) => {
     const timeout = test.mock.method(AbortSignal, 'timeout');
     timeout.mock.mockImplementationOnce(() =>
       AbortSignal.abort(new DOMException('', 'TimeoutError')),
@@ -78,7 +78,7 @@ describe('a revocation check', () => {
     assert.match(warnings.join('|'), /^The OCSP responder [^|]* is not responding[^|]*$/);
   });
 
-  it('warns of a silent distribution point, and then asks the next one first', async (test) => {
+  it('warns of an unresponsive CRL URL, and then tries the next one first', async (test) => {
     const timeout = test.mock.method(AbortSignal, 'timeout');
     timeout.mock.mockImplementationOnce(() =>
       AbortSignal.abort(new DOMException('', 'TimeoutError')),

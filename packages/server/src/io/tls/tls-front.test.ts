@@ -242,7 +242,7 @@ describe('TlsFront, a unified port', () => {
   });
 });
 
-describe('TlsFront, at the start', () => {
+describe('TlsFront, at startup', () => {
   it('builds the context of its server once', async ({ mock }) => {
     const build = mock.method(TlsServer.prototype, 'setSecureContext');
     await open();

@@ -149,7 +149,7 @@ describe('request_throttle_max_requests', () => {
     assert.equal(bed.server.stats.outstandingRequests, 0);
   });
 
-  it('still executes them if dropping stale requests is disabled', () => {
+  it('still executes requests of a closed connection if dropping stale ones is disabled', () => {
     for (const changes of [{ dropsStale: false }, { isStaleWhenClosed: false }]) {
       const bed = bedWith({ requestsMax: 1, ...changes });
       const client = bed.client();

@@ -305,8 +305,8 @@ describe('a silent connection', () => {
   });
 });
 
-describe('a session that has ended on this server', () => {
-  it('trap 6: because it moved closes the connection on a request, with no error code', () => {
+describe('a session that is no longer active on this server', () => {
+  it('trap 6: has its connection closed without an error code on a request after it moved', () => {
     const check: MultiOp = { type: OpCode.check, request: { path: '/', version: -1 } };
     for (const [opcode, body] of [...SUCCESSES, [OpCode.multi, multiBody([check])] as const]) {
       // These are about the connection, and the end of the session is wanted from anywhere.
@@ -324,7 +324,7 @@ describe('a session that has ended on this server', () => {
     }
   });
 
-  it('trap 7: because it is closing has its requests dropped and its connection closed', () => {
+  it('trap 7: has its requests dropped and its connection closed if it is being closed', () => {
     const bed = new ServerFixture();
     const client = bed.client(4000);
     bed.disk.isLogStuck = true;

@@ -34,7 +34,7 @@ function pipeline(client: FixtureClient, count: number, path: string): void {
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, n) => n + 1);
 
 describe('fair shares', () => {
-  it('answer a light client in every turn, and one large read of ten flooding clients', () => {
+  it('serve a light client and one large read from ten flooding clients in each turn', () => {
     const bed = bedWith({ '/large': LARGE, '/small': 10 });
     const floods = upTo(10).map(() => bed.client());
     const light = bed.client();

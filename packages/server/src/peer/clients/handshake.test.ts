@@ -107,7 +107,7 @@ describe('a new session', () => {
     assert.notDeepEqual(first?.password, second?.password);
   });
 
-  it('gets an id with the time of day, which no restart of the machine sets back', () => {
+  it('gets an id based on the wall clock, which a reboot does not reset', () => {
     for (const wallShiftMs of [0, 86_400_000]) {
       // The monotonic clock says the same in both.
       const bed = new ServerFixture();
@@ -158,7 +158,7 @@ describe('a new session', () => {
 });
 
 describe('the readOnly byte of the response', () => {
-  it('trap 1: is there exactly when the request had one', () => {
+  it('trap 1: is present if and only if the request had one', () => {
     const rows: [readOnly: boolean | null, bytes: number][] = [
       [null, 36],
       [false, 37],
@@ -285,7 +285,7 @@ describe('a session that is refused', () => {
     for (const bytes of rejections(false)) assert.equal(bytes, `00000025${zeros}00`);
   });
 
-  it('trap 3: cannot tell whether it expired or its password is wrong', () => {
+  it('trap 3: gets the same response for an expired session and a wrong password', () => {
     assert.equal(new Set(rejections(null)).size, 1);
     assert.equal(new Set(rejections(true)).size, 1);
   });
@@ -329,7 +329,7 @@ describe('a resumed session', () => {
     assert.equal(second.closed, '', 'it lives as long as it was told');
   });
 
-  it('goes to the last of two concurrent connections', () => {
+  it('is assigned to the later of two concurrent connections', () => {
     const bed = new ServerFixture();
     const session = bed.connect().handshake();
     const clients = [bed.connect(), bed.connect()];

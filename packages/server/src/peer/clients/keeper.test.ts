@@ -61,7 +61,7 @@ function codes(client: FixtureClient): [xid: number, err: string][] {
   return client.replies().map(({ xid, err }) => [xid, err]);
 }
 
-describe('a server that stands alone', () => {
+describe('a standalone server', () => {
   it('answers pipelined requests in order, and reads see earlier writes', () => {
     const bed = new ServerFixture(KEEPER);
     const client = bed.client();
@@ -113,7 +113,7 @@ describe('a server that stands alone', () => {
     assert.equal(none?.err, 'NONODE');
   });
 
-  it('without the extensions closes on each of them, as on any unknown opcode', () => {
+  it('without the extensions closes the connection on a Keeper opcode, as on unknown ones', () => {
     for (const opcode of [500, 501, 502, 503, 506, 504]) {
       const bed = new ServerFixture();
       const client = bed.client();
@@ -126,7 +126,7 @@ describe('a server that stands alone', () => {
     }
   });
 
-  it('without the extensions refuses a multi that has one, in order and with a zxid', () => {
+  it('without the extensions refuses a multi with a Keeper op, in order and with a zxid', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     client.request(1, OpCode.multi, multiBody([create('/a'), checkNot('/b')]));
@@ -197,7 +197,7 @@ class Following {
 }
 
 describe('a follower with the extensions', () => {
-  it('forwards them to a Zabra leader, and replies in the requested form', () => {
+  it('forwards Keeper writes to a Zabra leader, and replies in the requested form', () => {
     const side = new Following(encodeLeaderInfo());
     const client = side.client();
     client.getData(1, '/keeper/feature_flags');
@@ -289,7 +289,7 @@ describe('a follower without the extensions', () => {
 });
 
 describe('a leader', () => {
-  it('logs them as Apache writes for its learners, with or without the extensions', () => {
+  it('logs Keeper writes from learners as Apache txns, with or without the extensions', () => {
     for (const changes of [{}, KEEPER]) {
       const bed = new MemberFixture(changes);
       const link = lead(bed, 0, 0);

@@ -83,7 +83,7 @@ function sayValid(link: FixtureLink, { bed, session }: Scene, valid: boolean): v
   bed.bed.run();
 }
 
-describe('a client that is kept across a hand-over', () => {
+describe('a client that stays connected during a leadership transfer', () => {
   it('stays connected and is notified if the next leader has ordered other writes', () => {
     const scene = handOver();
     const history = new History(2);
@@ -130,7 +130,7 @@ describe('a client that is kept across a hand-over', () => {
     assert.deepEqual(names, ['createSession', 'closeSession']);
   });
 
-  it('stays when no other server has its session, and is closed when one has', () => {
+  it('stays connected unless another server has taken over its session', () => {
     for (const isOurs of [true, false]) {
       const scene = handOver();
       const history = new History(2);
@@ -141,7 +141,7 @@ describe('a client that is kept across a hand-over', () => {
     }
   });
 
-  it('is not kept across a second hand-over before its session is revalidated', () => {
+  it('is closed by a second leadership transfer before its session is revalidated', () => {
     for (const isKnown of [true, false]) {
       const scene = handOver();
       const { bed, client } = scene;

@@ -165,7 +165,7 @@ describe('read-only mode', () => {
     assert.equal(client.closed, 'cut');
   });
 
-  it('knows a session that nobody has told it of by its word where there are no local ones', () => {
+  it('without local sessions, accepts an unknown session on trust but creates none', () => {
     const { bed } = readOnly(READ_ONLY);
     const fresh = bed.connect();
     assert.equal(fresh.handshake({ readOnly: true }), null);

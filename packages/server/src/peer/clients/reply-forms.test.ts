@@ -73,7 +73,7 @@ test('requests and replies use the records named in the table of operations', ()
   }
 });
 
-test('trap 15: a reply that refuses is its header and nothing else', () => {
+test('trap 15: an error reply has a header and no body', () => {
   const bed = new ServerFixture();
   const client = bed.client();
   client.create(1, '/a');
@@ -164,7 +164,7 @@ test('trap 18: trailing bytes of any request are ignored', () => {
   }
 });
 
-test('trap 54: sync asks nothing of its path, but that there is one', () => {
+test('trap 54: sync accepts any path except null', () => {
   const bed = new ServerFixture();
   const client = bed.client();
   for (const path of ['/missing', 'relative garbage', '', '/a\0', '/\u{1f600}']) {

@@ -44,7 +44,7 @@ function dataOf(body: Uint8Array): string {
 }
 
 describe('FIFO', () => {
-  it('answers reads, pings, auth, syncs and refusals in their place behind slow writes', () => {
+  it('answers reads, pings, auth, syncs and refusals in order after slow writes', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     client.create(1, '/a', ONE);
@@ -128,7 +128,7 @@ describe('FIFO', () => {
 });
 
 describe('ping', () => {
-  it('is answered with xid -2 whatever its own was, and keeps the session alive', () => {
+  it('is answered with xid -2 regardless of its own xid, and keeps the session alive', () => {
     const bed = new ServerFixture();
     const client = bed.client(4000);
     for (let count = 0; count < 10; count++) {
@@ -141,7 +141,7 @@ describe('ping', () => {
 });
 
 describe('auth', () => {
-  it('holds for what comes behind it, not for what came before', () => {
+  it('applies to later requests, but not to earlier ones', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     const whoAmI = (xid: number): void => client.request(xid, OpCode.whoAmI);
@@ -255,7 +255,7 @@ describe('invalid requests', () => {
     );
   });
 
-  it('trap 30: createSession behind the handshake gets no second ConnectResponse', () => {
+  it('trap 30: createSession after the handshake gets no second ConnectResponse', () => {
     const bed = new ServerFixture();
     const before = bed.server.state.database.sessions.size;
     refusalOf(bed, OpCode.createSession, (w) => w.int(10_000));

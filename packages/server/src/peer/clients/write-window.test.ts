@@ -48,7 +48,7 @@ it('keeps a slow link full, also one that has become slow', () => {
   assert.deepEqual(run(30, [FAST, slow]), [50, 20]);
 });
 
-it('applies only after a queue was seen, and never closes', () => {
+it('limits writes only after queueing is observed, and never drops below its minimum', () => {
   const window = new WriteWindow();
   window.onApplied(60_000, 1, true);
   assert.equal(window.size, Number.POSITIVE_INFINITY);

@@ -8,7 +8,7 @@ function textsOf(events: NotableEvents): string[] {
   return JSON.parse(events.text()).events.map(({ text }: NotableEvent) => text);
 }
 
-it('keeps changes of role and faults, and drops everything from a path on', () => {
+it('keeps role changes and faults, and truncates a message at the first path', () => {
   const events = new NotableEvents();
   events.onLog('info', 'Storage', 'Wrote a snapshot', 1);
   events.onLog('warn', 'Quotas', 'The quota of a znode is exceeded', 1);

@@ -70,7 +70,7 @@ for (const [name, identityCount, op, expected] of CASES) {
   });
 }
 
-it('without a reserve, a multi may not replace one znode with another, but may shrink', () => {
+it('without a reserve, a multi may not replace one znode with another, but may free data', () => {
   const bed = fullMemory(0);
   bed.repeat((index) => createWith(`/c${index}`, hosts(15, index), CreateMode.CONTAINER));
   assert.equal(bed.ask(multi(erase('/large'), create('/new', 500))), REFUSED);

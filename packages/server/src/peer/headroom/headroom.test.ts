@@ -167,7 +167,7 @@ describe('a full disk', () => {
     assert.equal(disk.whyNoSnapshot(1000, 'purge'), null);
   });
 
-  it('counts a snapshot from its start, until a report shows all of it', () => {
+  it('counts a snapshot against free space from its start until it is fully written', () => {
     const { headroom } = new HeadroomFixture().server;
     const refusesBulkyAt = (freeMib: number): boolean => {
       const space = { freeBytes: freeMib * MIB, sizeBytes: 50 * GIB };

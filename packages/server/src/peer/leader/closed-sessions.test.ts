@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ClosedSessions } from './closed-sessions.ts';
 
-test('remembers each recent session, whatever the signs of the halves of its id', () => {
+test('remembers recent sessions, regardless of the sign of either half of the id', () => {
   const closed = new ClosedSessions(2);
   closed.add(-1, 0x80000000);
   closed.add(0x69b76da, 3);

@@ -160,7 +160,7 @@ describe('a committed transaction', () => {
     assert.deepEqual(bed.take(), [`answer 1:0 code ${ErrorCode.SESSIONEXPIRED}`]);
   });
 
-  it('of a createSession that nobody waits for answers no request, whatever its xid', () => {
+  it('of a createSession with no waiting client answers no request, even with the same xid', () => {
     const bed = new OrderBed();
     const body = written((w) => w.int(30_000));
     bed.order.upgrade(requestOf(1, 0, OpCode.createSession, body), 30_000);

@@ -46,7 +46,7 @@ describe('a session among the observers of one follower', () => {
     assert.deepEqual(told(), ['one loses 1']);
   });
 
-  it('is kept across a hand-over by only one observer', () => {
+  it('is kept across a leadership transfer by only one observer', () => {
     const { sessions, one, two, told } = scene();
     assert.equal(sessions.keep(one, HI, 1), true);
     assert.equal(sessions.keep(two, HI, 1), false);

@@ -87,7 +87,7 @@ describe('SnapshotIntake', () => {
     assert.deepEqual(state.digest(), before);
   });
 
-  it('compares digests from the zxid of an exact state on, and later for an Apache leader', () => {
+  it('checks digests right after an exact snapshot, but later after a fuzzy Apache one', () => {
     for (const [isExact, mismatches] of [
       [true, 2],
       [false, 0],

@@ -66,7 +66,7 @@ describe('PeerLinks', () => {
     assert.ok(links.openMesh('a:1').id > quorum.id);
   });
 
-  it('asks the driver to dial, and passes the output to report on', () => {
+  it('asks the driver to dial, and passes it the output of the link', () => {
     const { links, ready } = new Owner();
     const link = links.openQuorum('h2:2888');
     links.dial(link, { host: 'h2', port: 2888 });

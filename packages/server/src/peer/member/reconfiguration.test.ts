@@ -141,7 +141,7 @@ describe('a member that joins while a configuration is pending', () => {
     assert.equal(bed.configs.at(-1)?.isSettled, true);
   });
 
-  it('removes a proposal that was committed when the process ended', () => {
+  it('removes a stored proposal that was already committed when the process exited', () => {
     const config = configOf(z(1, 3), ...LINES);
     const bed = new MemberFixture({ ...ON, ensemble: config, proposedEnsemble: config });
     bed.run();

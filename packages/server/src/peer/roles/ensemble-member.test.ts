@@ -161,7 +161,7 @@ describe('SNAP', () => {
     assertVotesAsDisk(bed, makeZxid(1, 3));
   });
 
-  it('whose leader is gone while it is stored leaves memory as the disk is (S3)', () => {
+  it('leaves memory consistent with disk if the leader is lost while it is stored (S3)', () => {
     for (const isStuckToTheEnd of [true, false]) {
       const bed = new MemberFixture();
       memberWith(3, bed);
@@ -229,7 +229,7 @@ describe('a DIFF with a gap', () => {
 });
 
 describe('TRUNC', () => {
-  it('cuts disk, state and committed log alike', () => {
+  it('truncates the log on disk, the state and the committed log', () => {
     const bed = new MemberFixture();
     const history = memberWith(2, bed);
     bed.link.say(PacketType.PROPOSAL, makeZxid(1, 3), history.create('/2'));
@@ -251,7 +251,7 @@ describe('TRUNC', () => {
     ]);
   });
 
-  it('whose leader is gone while the log is cut ends on the disk first', () => {
+  it('completes on disk before the next vote if the leader is lost during truncation', () => {
     for (const stuck of ['isSnapStuck', 'isLogStuck'] as const) {
       const bed = new MemberFixture();
       const history = memberWith(2, bed);
@@ -303,7 +303,7 @@ describe('TRUNC', () => {
 });
 
 describe('a leader', () => {
-  it('votes for what it logged and nobody committed (S1)', () => {
+  it('votes with its last logged zxid, even if that was never committed (S1)', () => {
     const bed = new MemberFixture();
     memberWith(2, bed);
     bed.hangUp(bed.link);

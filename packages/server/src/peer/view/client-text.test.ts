@@ -50,7 +50,7 @@ describe('namespaces in metrics', () => {
     assert.equal(new Set(keys).size, keys.length);
   });
 
-  it('forge no value for a reader that splits mntr at white space', () => {
+  it('cannot forge a value for a parser that splits mntr at whitespace', () => {
     const bed = new ReportFixture();
     bed.ask(bed.client(), OpCode.create, createBody('/latency 999\u2028x'));
     const lines = bed.word('mntr').split('\n');
@@ -89,7 +89,7 @@ describe('namespaces in metrics', () => {
 });
 
 describe('paths in reports', () => {
-  it('forge no line in wchc and wchp, and are exact in JSON', () => {
+  it('cannot forge lines in wchc and wchp, and are exact in JSON', () => {
     const bed = new ReportFixture();
     const client = bed.client();
     const path = '/a\n\t0xbad\r\n\x1b[2J\x9b';
@@ -185,7 +185,7 @@ describe('a report that throws', () => {
     });
   }
 
-  it('is not mistaken for a report when the word changes the leadership', () => {
+  it('propagates the error if the four-letter word changes the leadership', () => {
     const bed = new ReportFixture({ fourLetterWords: new Set(['ydld']) });
     bed.view.yieldLead = () => assert.fail('half done');
     assert.throws(() => bed.word('ydld'), /half done/);

@@ -102,7 +102,7 @@ describe('output of real servers', () => {
 });
 
 describe('answerWord', () => {
-  it('answers enabled words and always srvr, and reports disabled ones', () => {
+  it('answers enabled commands and always srvr, and reports disabled ones', () => {
     const rows: [enabled: string[], word: string, isAnswered: boolean][] = [
       [[], 'srvr', true],
       [[], 'ruok', false],
@@ -117,7 +117,7 @@ describe('answerWord', () => {
     }
   });
 
-  it('moves the leadership only for explicitly whitelisted words', () => {
+  it('transfers leadership only for explicitly whitelisted commands', () => {
     const rows: readonly [word: string, enabled: string[], can: boolean, answer: RegExp][] = [
       ['ydld', ['ydld'], true, /^Sent yield leadership request to leader\.$/],
       ['ydld', ['ydld'], false, /^Failed to send yield leadership request to leader\.$/],
@@ -139,13 +139,13 @@ describe('answerWord', () => {
     }
   });
 
-  it('knows every word of ZooKeeper 3.9.5', () => {
+  it('recognizes every four-letter word of ZooKeeper 3.9.5', () => {
     const words =
       'conf cons crst dirs dump envi gtmk hash isro mntr ruok srst srvr stat stmk wchc wchp wchs';
     for (const word of words.split(' ')) assert.notEqual(answerOf(word, viewOf({})), null, word);
   });
 
-  it('knows no other word, including inherited object properties', () => {
+  it('recognizes no other command, not even inherited object properties', () => {
     for (const word of ['reqs', 'RUOK', 'toString', '__proto__', 'kill', '']) {
       assert.equal(answerOf(word, viewOf({})), null);
     }

@@ -164,7 +164,7 @@ describe('Durability', () => {
 });
 
 describe('Ledger', () => {
-  it('requires one content, one history and one state per zxid, and no gap', () => {
+  it('rejects conflicting contents, histories or states for a zxid, and gaps', () => {
     const bench = new Bench();
     for (const sid of [1, 2]) bench.log(sid, ONE);
     const other = txnBytes({ zxid: ONE, type: OpCode.createSession, session: 77 });

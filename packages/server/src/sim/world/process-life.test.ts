@@ -207,7 +207,7 @@ describe('ProcessLife', () => {
     assert.ok(turns >= 49 && turns <= 60, `${turns} turns`);
   });
 
-  it('notifies the machine once of every closed connection, whichever end closed it', () => {
+  it('notifies the machine once of every closed connection, whichever side closed it', () => {
     for (const [byte, wanted] of [
       [255, 'closed by this server'],
       [254, 'closed by this server'],
@@ -232,7 +232,7 @@ describe('ProcessLife', () => {
     assert.ok(bench.machine.calls.includes('link closed 1 ECONNRESET'));
   });
 
-  it('ends on a kill: clients are disconnected, and a new machine finds the same disk', () => {
+  it('stops on a kill: clients are disconnected, and a new machine finds the same disk', () => {
     const bench = new Bench(5);
     const [endpoint, ear] = bench.connect();
     endpoint.send(Uint8Array.of(1, 2, 3));
@@ -273,7 +273,7 @@ describe('ProcessLife', () => {
     assert.equal(ear.closed, 'ETIMEDOUT');
   });
 
-  it('ends when the machine asks for it, and when it throws', () => {
+  it('exits when the machine requests it or throws', () => {
     const bench = new Bench(7);
     bench.server.stop();
     bench.run();

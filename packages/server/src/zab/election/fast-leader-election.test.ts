@@ -104,7 +104,7 @@ test('a better vote within the 200 ms restarts the count', () => {
   assert.deepEqual(host.after(100), ['FOLLOWING 3 0 r1 e0']);
 });
 
-test('a member proposed with a history that it no longer has starts the next round', () => {
+test('a member starts the next round if it is proposed with a history that it has lost', () => {
   const host = started(2, 5, 1);
   assert.deepEqual(host.hear(1, looking(2, 7, 1, 1)), [
     '1 LOOKING 2 5 r2 e1',
@@ -163,7 +163,7 @@ test('a settled member answers looking members with its final vote and the new e
   assert.deepEqual(host.hear(1, settled(FOLLOWING, 3, 1, 2)), []);
 });
 
-test('a member is silent between its role and the next election, then starts a new round', () => {
+test('a stopped election sends nothing, and the next election starts a new round', () => {
   const host = started(2);
   host.hear(3, looking(3));
   host.after(200);

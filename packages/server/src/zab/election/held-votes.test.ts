@@ -45,7 +45,7 @@ test('votes for a history are released once all voters have voted in one round',
   ]);
 });
 
-test('a vote for the former self of this member says nothing about other histories', () => {
+test('a vote for a lost history of this member does not release votes for other histories', () => {
   const votes = new HeldVotes(3);
   assert.deepEqual(told(votes, heard(1, 3, 9, 1)), [[1, SID_NONE]]);
   assert.deepEqual(told(votes, heard(2, 2, 5, 1)), [[2, SID_NONE]]);
@@ -59,7 +59,7 @@ test('a voter that stopped looking or disconnected does not count as heard', () 
   assert.deepEqual(told(votes, heard(2, 2, 5, 1)), [[2, SID_NONE]]);
 });
 
-test('a member with followers does not lead until it has heard every voter (seed 1542)', () => {
+test('a member with followers does not lead until every voter has voted (seed 1542)', () => {
   const votes = new HeldVotes(3);
   const { FOLLOWING } = ServerState;
   assert.deepEqual(told(votes, heard(2, 3, 0, 1, FOLLOWING)), []);

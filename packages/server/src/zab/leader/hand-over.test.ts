@@ -48,7 +48,7 @@ function commit(rig: LeaderFixture, links: readonly ScriptLink[], zxid: number):
   rig.leader.broadcast?.onSynced(zxid);
 }
 
-describe('a leader that hands over', () => {
+describe('a leader that transfers leadership', () => {
   it('prepares, drains, and notifies all learners after the last commit', () => {
     const { rig, two, three } = ensemble();
     const zxid = rig.propose();
@@ -98,7 +98,7 @@ describe('a leader that hands over', () => {
     assert.match(ensemble().rig.leader.handOver(4) ?? '', /no follower/);
   });
 
-  it('hands over to the requested member, which may be itself', () => {
+  it('transfers leadership to the requested member, which may be itself', () => {
     const { rig, two, three } = ensemble();
     rig.packet(two, OwnPacket.REQUEST_LEADERSHIP, 0);
     assert.deepEqual(told(two), [own(OwnPacket.PREPARE, z(1, 0))]);
@@ -215,7 +215,7 @@ describe('a leader that hands over', () => {
     assert.notEqual(java.finishedFor, null);
   });
 
-  it('does not notify an Apache member that joined after the hand-over started', () => {
+  it('does not notify an Apache member that joined after the transfer started', () => {
     const { rig, three } = ensemble();
     assert.equal(rig.leader.handOver(3), null);
     const java = rig.javaHello(4);
@@ -246,7 +246,7 @@ describe('a leader that hands over', () => {
   });
 });
 
-describe('a leader whose learner has kept clients', () => {
+describe('a leader whose learner has kept its client connections', () => {
   it('reports for each session whether another server now owns it', () => {
     const { rig, two } = ensemble();
     for (const lo of ['8', '9']) {
@@ -285,7 +285,7 @@ const ends = (rig: LeaderFixture): string[] =>
   rig.host.takeDeeds().filter((deed) => !deed.startsWith('commit'));
 
 describe('an epoch that runs out of zxids', () => {
-  it('ends with a hand-over to the same leader while a quarter of them is left', () => {
+  it('ends with a leadership transfer to the same leader while a quarter of them is left', () => {
     const { rig, step } = brief(64, -1);
     for (let count = 1; count < 48; count++) step();
     assert.deepEqual(ends(rig), []);
@@ -334,8 +334,8 @@ function sidData(sid: number): Uint8Array {
   return w.toBytes();
 }
 
-describe('a learner whose leader hands over', () => {
-  it('gets ready to lead when it is told to', () => {
+describe('a learner whose leader transfers leadership', () => {
+  it('prepares to lead when the leader requests it', () => {
     const rig = learner();
     rig.hear(OwnPacket.PREPARE, z(2, 1));
     assert.deepEqual(rig.host.takeDeeds(), ['prepare to lead']);
@@ -363,7 +363,7 @@ describe('a learner whose leader hands over', () => {
     ]);
   });
 
-  it('rejects a hand-over with outstanding proposals, missing commits or no successor', () => {
+  it('rejects a transfer with outstanding proposals, missing commits or no successor', () => {
     const open = learner();
     open.hear(PacketType.PROPOSAL, z(2, 2), 'x');
     open.hear(OwnPacket.HAND_OVER, z(2, 2), sidData(7));

@@ -132,7 +132,7 @@ test('ACKs from observers or non-members, of e:0 or of committed zxids are not c
   assert.match(String(two.closedFor), /never sent/);
 });
 
-test('S6: a learner may acknowledge the history of this epoch that its DIFF brought', () => {
+test('S6: a learner may acknowledge current-epoch transactions that it received by DIFF', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   const zxid = rig.propose('a');

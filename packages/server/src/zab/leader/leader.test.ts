@@ -30,7 +30,7 @@ function requestOf(opcode: number, body: string): Uint8Array {
   return w.toBytes();
 }
 
-test('the first reign of three: every word waits for the disk that it speaks of', () => {
+test('the first leader of three sends each message only after its state is on disk', () => {
   const rig = new LeaderFixture();
   const { host } = rig;
   rig.leader.onLearnerClosed(rig.connect());
@@ -347,7 +347,7 @@ test('an anonymous learner is assigned a unique sid', () => {
   assert.match(String(old.closedFor), /predates ZooKeeper 3\.4/);
 });
 
-test('a leader waits for a member that accepted a later epoch, and then hands over', () => {
+test('a leader waits for a member that accepted a later epoch, then transfers leadership', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   const outgrown = (sid: number): void => {
@@ -371,7 +371,7 @@ test('a leader waits for a member that accepted a later epoch, and then hands ov
   assert.match(rig.host.takeDeeds().join(), /outgrown by 2,.*hand over to 1 /);
 });
 
-test('a member with a history of a later epoch is foreign, and the leader keeps leading', () => {
+test('a history from a later epoch is treated as foreign, and the leader keeps leading', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   rig.host.claimedEpochs.onVote(3, { ...VOTE, leader: 2, peerEpoch: 7 });

@@ -82,7 +82,7 @@ test('syncs are answered in order, after all earlier proposals', () => {
   assert.deepEqual(answered, ['idle', 'first', 'second', 'third', 'fourth']);
 });
 
-test('whatever the order of ACKs, commits are in order and exactly what two voters have', () => {
+test('for any ACK order, exactly the proposals that two voters have are committed in order', () => {
   const ack = fc.tuple(fc.constantFrom(1, 2, 3), fc.integer({ min: 1, max: 9 }));
   fc.assert(
     fc.property(fc.array(ack), (acks) => {

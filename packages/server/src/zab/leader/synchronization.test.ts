@@ -257,7 +257,7 @@ test('CommittedLog never spans a hole', () => {
   assert.deepEqual([log.length, log.minZxid, log.at(499).zxid], [500, z(2, 2500), z(2, 2999)]);
 });
 
-test('follows accepts the next zxid of an epoch and the first of a later one', () => {
+test('follows() accepts the next zxid of an epoch and the first zxid of a later epoch', () => {
   const found: [number, number, boolean][] = [
     [z(1, 1), z(1, 2), true],
     [z(1, 1), z(1, 3), false],

@@ -14,7 +14,7 @@ function left(rig: LearnerFixture): string {
   return rig.host.deeds.filter((deed) => deed.startsWith('leave')).join();
 }
 
-test('a fresh follower: every word waits for the disk that it speaks of', () => {
+test('a fresh follower sends each message only after its state is on disk', () => {
   const rig = new LearnerFixture();
   rig.connect();
   const { host, learner } = rig;
@@ -237,7 +237,7 @@ test('a stalled or malformed snapshot ends the role', () => {
   assert.match(left(bad), /no signature/);
 });
 
-test('a hole in the history of a DIFF is answered by asking for a snapshot', () => {
+test('a learner requests a snapshot if the history in a DIFF has a gap', () => {
   const holes: ((rig: LearnerFixture) => void)[] = [
     (rig) => rig.hear(PROPOSAL, z(1, 3), 'x'),
     (rig) => rig.hear(PROPOSAL, z(2, 2), 'x'),

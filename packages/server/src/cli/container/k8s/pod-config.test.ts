@@ -136,7 +136,7 @@ describe('preparePod', () => {
     assert.match(fs.readFileSync(file, 'latin1'), /^enforce\.auth\.enabled=true$/m);
   });
 
-  it('keeps the last list of a removed pod over any number of starts', () => {
+  it('keeps the last member list of a removed pod across restarts', () => {
     prepare({ name: 'zk-2' });
     fs.writeFileSync(at('conf/zoo.cfg.dynamic.100000007'), lineOf(1));
     fs.appendFileSync(at('conf/zoo.cfg'), 'dynamicConfigFile=zoo.cfg.dynamic.100000007\n');
@@ -146,7 +146,7 @@ describe('preparePod', () => {
     }
   });
 
-  it('refuses to start without the log after its directory has changed', () => {
+  it('refuses to start after dataLogDir has changed, until the log is moved', () => {
     prepare();
     for (const name of ['data', 'log']) fs.mkdirSync(at(`${name}/version-2`), { recursive: true });
     for (const name of ['snapshot.0', 'log.1']) fs.writeFileSync(at(`data/version-2/${name}`), '');

@@ -14,7 +14,7 @@ test('a pod that is missing from the configuration is a fault', () => {
   assert.match(membershipFaults(PODS, [member(0)]).join(), /^The pod zk-1 is not a member/);
 });
 
-test('several pods do not pass without a configuration, but a standalone pod does', () => {
+test('a missing configuration is a fault for several pods, but not for a standalone pod', () => {
   assert.match(membershipFaults(PODS, [member(0, null), member(1, null)]).join(), /^Cannot check/);
   assert.deepEqual(membershipFaults('zk-0.zk-hs:2181', [member(0, null)]), []);
 });

@@ -31,7 +31,7 @@ test('variables that move the data or configure TLS are refused', () => {
   }
 });
 
-test('other settings are reported, but not the variables of a service', () => {
+test('ignored variables are reported, except Kubernetes service variables', () => {
   const environment = { ZOO_MAX_CNXNS: '5', ZOO_SNAPCOUNT: '', ZOO_SERVICE_HOST: '10.0.0.1' };
   assert.deepEqual(ignoredVariables(environment), ['ZOO_MAX_CNXNS']);
 });

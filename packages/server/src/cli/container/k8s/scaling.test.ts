@@ -74,7 +74,7 @@ async function run(model: Model, replicas: number, shrinkOnly = false, ms = 30_0
   await scale(model, options).finally(() => deadline.end());
 }
 
-it('K4: the voters follow the size, whichever call fails', async () => {
+it('K4: the voter set converges to the replica count, whichever call fails', async () => {
   for (const [from, to] of [
     [1, 3],
     [3, 5],
@@ -102,13 +102,13 @@ it('adds no voter until all new pods are following', async () => {
   }
 });
 
-it('fails if a voter leads an ensemble of its own', async () => {
+it('fails if a voter is the leader of a separate ensemble', async () => {
   const model = new Model(3, 3);
   model.pods.set(3, 'leader');
   await assert.rejects(run(model, 3, false, 100), /Servers 1 and 3 lead separate ensembles/);
 });
 
-it('does not report growth while a pod is down, which may have another ensemble', async () => {
+it('does not report a successful scale-up while a pod is down', async () => {
   const model = Object.assign(new Model(3, 3), { formerReplicas: 1 });
   model.pods.delete(2);
   await assert.rejects(run(model, 3, false, 100), /Server 2 is not serving/);
@@ -123,7 +123,7 @@ it('without a quorum, blocks only an upgrade that removes running pods', async (
   await assert.rejects(run(model, 5, true, 100), /EAI_AGAIN/);
 });
 
-it('a smaller size needs a quorum, also if the removed pods have no DNS names', async () => {
+it('scaling down requires a quorum, even if the removed pods have no DNS names', async () => {
   const pending = Object.assign(new Model(3, 1), { formerReplicas: 3 });
   await assert.rejects(run(pending, 1, true, 100), /No server serves/);
   await run(pending, 3, true);

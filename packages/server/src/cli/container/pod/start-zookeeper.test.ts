@@ -21,7 +21,7 @@ const LINE = new RegExp(
 );
 
 describe('start-zookeeper', () => {
-  it('runs a server under the name of a JVM, logs each probe, exits with 143', async () => {
+  it('runs a server with the process name java, logs each probe, and exits with 143', async () => {
     const program = bed.run('start-zookeeper', bed.flags());
     await waitForWord(bed.port, 'ruok', /^imok$/);
     assert.equal(childOf(program.process.pid).name, 'java');
