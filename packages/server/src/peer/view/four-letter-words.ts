@@ -218,25 +218,23 @@ export function* monitorEntries(
     const { value, summary, isDetailed, key } = row;
     const name = key === null ? row.name : `${key}_${row.name}`;
     if (summary === null) yield [name, plain(row.name, value)];
-    // The figures of one summary are read together, because a response spans several turns.
-    else yield* [...summaryEntries(name, summary, isDetailed)];
+    else yield* summaryEntries(name, summary, isDetailed);
   }
 }
 
-function* summaryEntries(
-  name: string,
-  summary: SummaryView,
-  isDetailed: boolean,
-): ReturnType<typeof monitorEntries> {
-  yield [`avg_${name}`, javaDouble(summary.average)];
-  yield [`min_${name}`, String(summary.min)];
-  yield [`max_${name}`, String(summary.max)];
-  yield [`cnt_${name}`, String(summary.count)];
-  yield [`sum_${name}`, String(summary.sum)];
-  if (!isDetailed) return;
-  for (const [part, label] of PERCENTILES) {
-    yield [`${label}_${name}`, String(summary.quantile(part))];
+/** Reads all figures at once, because the summary may change between the turns of a response. */
+function summaryEntries(name: string, summary: SummaryView, isDetailed: boolean) {
+  const entries: [name: string, value: string][] = [
+    [`avg_${name}`, javaDouble(summary.average)],
+    [`min_${name}`, String(summary.min)],
+    [`max_${name}`, String(summary.max)],
+    [`cnt_${name}`, String(summary.count)],
+    [`sum_${name}`, String(summary.sum)],
+  ];
+  for (const [part, label] of isDetailed ? PERCENTILES : []) {
+    entries.push([`${label}_${name}`, String(summary.quantile(part))]);
   }
+  return entries;
 }
 
 /** Metrics that are printed as doubles even when they are whole numbers. */
