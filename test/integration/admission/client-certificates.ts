@@ -308,8 +308,8 @@ export const CLIENT_CERTIFICATES: Suite = {
     {
       rows: /PKCS12 with only a key/,
       reason:
-        'A server whose truststore has no trusted certificate does not start. Apache admits nobody ' +
-        'either.',
+        'A server whose truststore has no trusted certificate does not start. Apache admits ' +
+        'nobody either.',
     },
     {
       rows: /by openssl -nokeys/,

@@ -161,7 +161,7 @@ export function bigOperation(prng: Prng, paths: PathPool): Operation {
   return { opcode: OpCode.setData, fields: [path, { t: 'fill', v: size }, version] };
 }
 
-/** Refused by a server that stands alone, but not without a zxid. */
+/** Refused by a standalone server, but not without a zxid. */
 export function reconfigOperation(prng: Prng): Operation {
   const fields: Field[] = [
     { t: 'text', v: prng.pick([null, 'server.2=127.0.0.1:1:2;3']) },

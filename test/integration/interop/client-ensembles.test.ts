@@ -11,17 +11,17 @@ import { askWord } from '../process/four-letter-word.ts';
 import type { ServerProcess } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 
-async function withBed(
-  use: (bed: ClientFixture) => Promise<void>,
+async function withFixture(
+  use: (fixture: ClientFixture) => Promise<void>,
   ...lines: readonly string[]
 ): Promise<void> {
-  const bed = await ClientFixture.start('apache-3.9.5', ...lines);
+  const fixture = await ClientFixture.start('apache-3.9.5', ...lines);
   let failed = true;
   try {
-    await use(bed);
+    await use(fixture);
     failed = false;
   } finally {
-    await bed.end(failed);
+    await fixture.end(failed);
   }
 }
 
@@ -40,13 +40,13 @@ async function codeOf(promise: Promise<unknown>): Promise<string> {
 
 describe("our client as Apache's ensemble changes", { concurrency: 1 }, () => {
   it('reconfig changes the members incrementally and non-incrementally', async () => {
-    await withBed(async (bed) => {
-      await using nobody = await bed.connect();
+    await withFixture(async (fixture) => {
+      await using nobody = await fixture.connect();
       assert.equal(await codeOf(nobody.reconfig({ leaving: '3' })), 'NOAUTH');
       // A server that leaves the ensemble drops its clients, so ours is on the leader.
-      const leader = await bed.ensemble.leader();
-      const tls = bed.as('admin');
-      await using admin = await bed.connect({ tls }, '', `127.0.0.1:${leader.clientPort}`);
+      const leader = await fixture.ensemble.leader();
+      const tls = fixture.as('admin');
+      await using admin = await fixture.connect({ tls }, '', `127.0.0.1:${leader.clientPort}`);
       await using changes = new WatchStream();
       const before = await admin.getConfig({ watch: changes });
       const members = membersIn(before.data);
@@ -73,11 +73,11 @@ describe("our client as Apache's ensemble changes", { concurrency: 1 }, () => {
   });
 
   it('readOnly accepts a server without a quorum until the quorum returns', async () => {
-    await withBed(
-      async (bed) => {
-        const [alone, ...others] = bed.ensemble.servers as [ServerProcess, ...ServerProcess[]];
+    await withFixture(
+      async (fixture) => {
+        const [alone, ...others] = fixture.ensemble.servers as [ServerProcess, ...ServerProcess[]];
         // A write that others acknowledged may never have come to the one that is left.
-        await using writer = await bed.connect({}, '', `127.0.0.1:${alone.clientPort}`);
+        await using writer = await fixture.connect({}, '', `127.0.0.1:${alone.clientPort}`);
         await writer.create('/kept', 'x');
         await writer.close();
         await Promise.all(others.map((server) => server.end('SIGKILL')));
@@ -85,9 +85,9 @@ describe("our client as Apache's ensemble changes", { concurrency: 1 }, () => {
         await waitFor('read-only mode', 60_000, async () => {
           return (await askWord(alone.clientPort, 'isro')) === 'ro';
         });
-        await using zk = await bed.connect({ readOnly: true, connectTimeoutMs: 60_000 });
+        await using zk = await fixture.connect({ readOnly: true, connectTimeoutMs: 60_000 });
         await readOnlyWork(zk);
-        assert.equal(bed.serverOf(zk), alone);
+        assert.equal(fixture.serverOf(zk), alone);
         const writable = stateOf(zk, 'CONNECTED');
         for (const server of others) server.start();
         await writable;

@@ -7,12 +7,12 @@ import { watchMethods } from '../process/client-watches.test-kit.ts';
 import { znodeMethods } from '../process/client-znodes.test-kit.ts';
 
 describe("our client against three of Apache's servers", { concurrency: 1 }, () => {
-  let bed: ClientFixture;
+  let fixture: ClientFixture;
   before(async () => {
-    bed = await ClientFixture.start('apache-3.9.5');
+    fixture = await ClientFixture.start('apache-3.9.5');
   });
-  after(() => bed.end(false));
-  znodeMethods(() => bed);
-  watchMethods(() => bed);
-  sessionMethods(() => bed);
+  after(() => fixture.end(false));
+  znodeMethods(() => fixture);
+  watchMethods(() => fixture);
+  sessionMethods(() => fixture);
 });

@@ -11,7 +11,7 @@ import { basename, dirname, join } from 'node:path';
 import { after, before, it } from 'node:test';
 import { Prng } from '@zabra/protocol';
 import { loggerNameOf } from '#server/config/logger-names.js';
-import { filesBelow, LogRig } from '#server/io/logging/log-fixture.test-kit.js';
+import { filesBelow, LogFixture } from '#server/io/logging/log-fixture.test-kit.js';
 import type { LogEvent } from '#server/peer/api/ready.js';
 import { CACHE, classPathOf, SHORT_LIVED_JVM } from '../process/server-process.ts';
 import {
@@ -168,10 +168,10 @@ function commandsOf(file: string, { startMs, events }: Run): (string | number)[]
 }
 
 async function play(file: string, { startMs, events }: Run): Promise<void> {
-  const rig = new LogRig(file, SYSTEM, startMs);
-  for (const event of events) await rig.log([event], event.ms);
-  await rig.close();
-  for (const [stream, text] of Object.entries(rig.console)) fs.appendFileSync(stream, text);
+  const fixture = new LogFixture(file, SYSTEM, startMs);
+  for (const event of events) await fixture.log([event], event.ms);
+  await fixture.close();
+  for (const [stream, text] of Object.entries(fixture.console)) fs.appendFileSync(stream, text);
   touchAll(events.at(-1)?.ms ?? startMs);
 }
 

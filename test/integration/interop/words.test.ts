@@ -57,7 +57,7 @@ async function act(zk: ZooKeeperClient): Promise<void> {
   await zk.addWatch('/n4');
 }
 
-/** What a server that stands alone says to each word. */
+/** What a standalone server says to each word. */
 async function saidBy(kind: ServerKind): Promise<readonly string[]> {
   const said: string[] = [];
   await TestEnsemble.run({ kinds: [kind] }, async (ensemble) => {

@@ -58,18 +58,18 @@ function moduleOf(code: string, servers: string): string {
 describe('the examples of docs/client.md', { concurrency: 1 }, () => {
   const examples = examplesIn(TEXT);
   const directory = mkdtempSync(join(tmpdir(), 'zabra-document-'));
-  let bed: ClientFixture;
+  let fixture: ClientFixture;
   before(async () => {
-    bed = await ClientFixture.start('zabra');
-    await using zk = await bed.connect();
+    fixture = await ClientFixture.start('zabra');
+    await using zk = await fixture.connect();
     await zk.create('/app');
-    const { ca, cert } = bed.as('me');
+    const { ca, cert } = fixture.as('me');
     writeFileSync(join(directory, 'ca.pem'), String(ca));
     writeFileSync(join(directory, 'me.pem'), String(cert));
     symlinkSync(join(ROOT, 'node_modules'), join(directory, 'node_modules'));
   });
   after(async () => {
-    await bed.end(false);
+    await fixture.end(false);
     rmSync(directory, { recursive: true });
   });
 
@@ -87,7 +87,7 @@ describe('the examples of docs/client.md', { concurrency: 1 }, () => {
         'a line that says nothing of its output',
       );
       const file = join(directory, `example-${index}.mjs`);
-      writeFileSync(file, moduleOf(code, bed.ensemble.connectString));
+      writeFileSync(file, moduleOf(code, fixture.ensemble.connectString));
       const options = { cwd: directory, timeout: TIMEOUT_MS };
       const { stdout, stderr } = await run(process.execPath, [file], options);
       assert.deepEqual(stdout.trimEnd().split('\n'), prints);

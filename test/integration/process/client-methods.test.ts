@@ -7,12 +7,12 @@ import { watchMethods } from './client-watches.test-kit.ts';
 import { znodeMethods } from './client-znodes.test-kit.ts';
 
 describe('the client against three servers', { concurrency: 1 }, () => {
-  let bed: ClientFixture;
+  let fixture: ClientFixture;
   before(async () => {
-    bed = await ClientFixture.start('zabra');
+    fixture = await ClientFixture.start('zabra');
   });
-  after(() => bed.end(false));
-  znodeMethods(() => bed);
-  watchMethods(() => bed);
-  sessionMethods(() => bed);
+  after(() => fixture.end(false));
+  znodeMethods(() => fixture);
+  watchMethods(() => fixture);
+  sessionMethods(() => fixture);
 });

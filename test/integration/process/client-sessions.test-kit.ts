@@ -19,21 +19,21 @@ const SASL = { username: 'bob', password: 'bobsecret' };
 
 const aclOf = (scheme: string, id: string): readonly Acl[] => [{ scheme, id, perms: 31 }];
 
-export function sessionMethods(bed: () => ClientFixture): void {
+export function sessionMethods(fixture: () => ClientFixture): void {
   describe('sessions', { concurrency: 1 }, () => {
-    chroots(bed);
-    handovers(bed);
-    identities(bed);
-    servers(bed);
-    manyWatches(bed);
-    losses(bed);
+    chroots(fixture);
+    handovers(fixture);
+    identities(fixture);
+    servers(fixture);
+    manyWatches(fixture);
+    losses(fixture);
   });
 }
 
-function chroots(bed: () => ClientFixture): void {
+function chroots(fixture: () => ClientFixture): void {
   it('a chroot is the root of its client', async () => {
-    await using whole = await bed().connect();
-    await using zk = await bed().connect({}, '/chroot/app');
+    await using whole = await fixture().connect();
+    await using zk = await fixture().connect({}, '/chroot/app');
     const early = await rejection(zk.create('/a'));
     assert.ok(isZooKeeperError(early) && early.code === 'NONODE');
     assert.equal(early.message, 'Cannot create "/a": its parent does not exist');
@@ -59,80 +59,80 @@ function chroots(bed: () => ClientFixture): void {
   });
 }
 
-function handovers(bed: () => ClientFixture): void {
+function handovers(fixture: () => ClientFixture): void {
   it('a session can be resumed by any client with its ID and password', async () => {
-    const first = await bed().connect();
+    const first = await fixture().connect();
     await first.create('/handed-over', null, { ephemeral: true });
     const session = { id: first.sessionId, password: first.sessionPassword };
     first.abandon();
-    await using second = await bed().connect({ session });
+    await using second = await fixture().connect({ session });
     assert.equal(second.sessionId, session.id);
     assert.deepEqual(second.sessionPassword, session.password);
     await catchUp(second);
     const stat = await second.exists('/handed-over');
     assert.equal(stat?.ephemeralOwner, session.id);
     await second.close();
-    await using third = await bed().connect();
+    await using third = await fixture().connect();
     await catchUp(third);
     assert.equal(await third.exists('/handed-over'), null);
   });
 
   it('a closed session or a wrong password is reported as an expired session', async () => {
-    const first = await bed().connect();
+    const first = await fixture().connect();
     const session = { id: first.sessionId, password: first.sessionPassword };
     const forged = { ...session, password: new Uint8Array(16) };
-    const error = await rejection(bed().connect({ session: forged }));
+    const error = await rejection(fixture().connect({ session: forged }));
     assert.ok(error instanceof SessionExpiredError, String(error));
     await first.close();
-    const late = await rejection(bed().connect({ session }));
+    const late = await rejection(fixture().connect({ session }));
     assert.ok(late instanceof SessionExpiredError, String(late));
   });
 }
 
-function identities(bed: () => ClientFixture): void {
+function identities(fixture: () => ClientFixture): void {
   it('SASL DIGEST-MD5 gives a session an identity, and ACLs deny other clients', async () => {
-    await using bob = await bed().connect({ sasl: SASL });
+    await using bob = await fixture().connect({ sasl: SASL });
     const known = (await bob.whoAmI()).map(({ authScheme, user }) => `${authScheme} ${user}`);
     assert.deepEqual(known.toSorted(), ['ip 127.0.0.1', 'sasl bob']);
     await bob.create('/sasl', 'his', { acl: aclOf('sasl', 'bob') });
-    await using nobody = await bed().connect();
+    await using nobody = await fixture().connect();
     await catchUp(nobody);
     const refused = await rejection(nobody.getData('/sasl'));
     assert.ok(isZooKeeperError(refused) && refused.code === 'NOAUTH');
     const wrong = { sasl: { ...SASL, password: 'wrong' } };
-    const error = await rejection(bed().connect(wrong));
+    const error = await rejection(fixture().connect(wrong));
     assert.ok(isZooKeeperError(error), String(error));
     assert.equal(error.message, 'Cannot connect: the server refused the SASL login (AUTHFAILED)');
     assert.deepEqual([error.code, error.outcome], ['AUTHFAILED', 'session-over']);
   });
 
   it('a certificate gives a session an identity over TLS', async () => {
-    await using alice = await bed().connect({ tls: bed().as('alice') });
+    await using alice = await fixture().connect({ tls: fixture().as('alice') });
     const known = (await alice.whoAmI()).map(({ authScheme, user }) => `${authScheme} ${user}`);
     assert.deepEqual(known.toSorted(), ['ip 127.0.0.1', 'x509 CN=alice']);
     await alice.create('/x509', 'hers', { acl: aclOf('x509', 'CN=alice') });
-    await using both = await bed().connect({ tls: bed().as('bob'), sasl: SASL });
+    await using both = await fixture().connect({ tls: fixture().as('bob'), sasl: SASL });
     await catchUp(both);
     assert.equal((await both.whoAmI()).length, 3);
     const refused = await rejection(both.getData('/x509'));
     assert.ok(isZooKeeperError(refused) && refused.code === 'NOAUTH');
-    await using admin = await bed().connect({ tls: bed().as('admin') });
+    await using admin = await fixture().connect({ tls: fixture().as('admin') });
     await catchUp(admin);
     assert.equal(Buffer.from((await admin.getData('/x509')).data ?? []).toString(), 'hers');
   });
 }
 
-function servers(bed: () => ClientFixture): void {
+function servers(fixture: () => ClientFixture): void {
   it('updateServerList moves a session with its ephemerals and watches', async () => {
-    const [first, second] = bed().ensemble.servers.map((one) => `127.0.0.1:${one.clientPort}`);
-    await using zk = await bed().connect({}, '', first);
+    const [first, second] = fixture().ensemble.servers.map((one) => `127.0.0.1:${one.clientPort}`);
+    await using zk = await fixture().connect({}, '', first);
     assert.equal(zk.server, first);
     const { sessionId } = zk;
     await zk.create('/moved', null, { ephemeral: true });
     await using stream = new WatchStream();
     await zk.getData('/moved', { watch: stream });
     // A server refuses whoever has seen more than itself; it has made this session behind all that.
-    await using there = await bed().connect({}, '', second);
+    await using there = await fixture().connect({}, '', second);
     assert.equal(there.server, second);
     const left = stateOf(zk, 'CONNECTING');
     zk.updateServerList(String(second));
@@ -149,10 +149,10 @@ function servers(bed: () => ClientFixture): void {
   });
 }
 
-function manyWatches(bed: () => ClientFixture): void {
+function manyWatches(fixture: () => ClientFixture): void {
   it('watches that exceed one request are all restored on another server', async () => {
-    const [first, second] = bed().ensemble.servers.map((one) => `127.0.0.1:${one.clientPort}`);
-    await using zk = await bed().connect({}, '', first);
+    const [first, second] = fixture().ensemble.servers.map((one) => `127.0.0.1:${one.clientPort}`);
+    await using zk = await fixture().connect({}, '', first);
     await zk.create('/many');
     const paths = Array.from({ length: 200 }, (_, index) => `/many/${index}-`.padEnd(1000, 'x'));
     await Promise.all(paths.map((path) => zk.create(path)));
@@ -171,10 +171,10 @@ function manyWatches(bed: () => ClientFixture): void {
   });
 }
 
-function losses(bed: () => ClientFixture): void {
+function losses(fixture: () => ClientFixture): void {
   it('a server failure preserves sessions, watches, identities and order', async () => {
-    await using other = await bed().connect();
-    await using zk = await bed().connect({ sasl: SASL });
+    await using other = await fixture().connect();
+    await using zk = await fixture().connect({ sasl: SASL });
     await zk.addAuth('digest', 'carl:secret');
     await zk.create('/lost');
     await zk.create('/lost/own', '', { acl: [...aclOf('sasl', 'bob'), ...aclOf('auth', '')] });
@@ -182,7 +182,7 @@ function losses(bed: () => ClientFixture): void {
     await using lasting = await zk.addWatch('/lost', { recursive: true });
     await zk.getChildren('/lost', { watch: once });
     await zk.exists('/lost/later', { watch: once });
-    const server = bed().serverOf(zk);
+    const server = fixture().serverOf(zk);
     const lost = stateOf(zk, 'CONNECTING');
     const calls = Array.from({ length: 2000 }, () => zk.setData('/lost/own', 'x'));
     const outcomes = Promise.all(calls.map((call) => call.catch((error: unknown) => error)));

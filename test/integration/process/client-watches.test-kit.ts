@@ -23,13 +23,13 @@ async function nextOf(stream: WatchStream, count: number): Promise<string[]> {
   return heard;
 }
 
-export function watchMethods(bed: () => ClientFixture): void {
+export function watchMethods(fixture: () => ClientFixture): void {
   /** One client watches what the other one does. */
   let zk: ZooKeeperClient;
   let other: ZooKeeperClient;
   before(async () => {
-    zk = await bed().connect();
-    other = await bed().connect();
+    zk = await fixture().connect();
+    other = await fixture().connect();
     await other.create('/watches');
     await zk.sync();
   });

@@ -9,18 +9,18 @@ import { catchUp } from './catch-up.ts';
 import { type ClientFixture, rejection } from './client-fixture.test-kit.ts';
 import { waitFor } from './wait-for.ts';
 
-export function znodeMethods(bed: () => ClientFixture): void {
+export function znodeMethods(fixture: () => ClientFixture): void {
   let zk: ZooKeeperClient;
   before(async () => {
-    zk = await bed().connect();
+    zk = await fixture().connect();
     await zk.create('/znodes');
   });
   after(() => zk.close());
   describe('znodes', { concurrency: 1 }, () => {
     createMethods(() => zk);
     dataMethods(() => zk);
-    permissionMethods(bed, () => zk);
-    quotaMethods(bed, () => zk);
+    permissionMethods(fixture, () => zk);
+    quotaMethods(fixture, () => zk);
   });
 }
 
@@ -210,10 +210,10 @@ function dataMethods(client: () => ZooKeeperClient): void {
   });
 }
 
-function permissionMethods(bed: () => ClientFixture, client: () => ZooKeeperClient): void {
+function permissionMethods(fixture: () => ClientFixture, client: () => ZooKeeperClient): void {
   it('getACL, setACL and addAuth control access', async () => {
     const zk = client();
-    await using bob = await bed().connect({ auth: [{ scheme: 'digest', auth: 'bob:secret' }] });
+    await using bob = await fixture().connect({ auth: [{ scheme: 'digest', auth: 'bob:secret' }] });
     await bob.create('/znodes/bob', 'his', { acl: [{ scheme: 'auth', id: '', perms: Perms.ALL }] });
     const { acl, stat } = await bob.getACL('/znodes/bob');
     assert.deepEqual([acl.length, acl[0]?.scheme, acl[0]?.perms], [1, 'digest', Perms.ALL]);
@@ -239,7 +239,7 @@ function permissionMethods(bed: () => ClientFixture, client: () => ZooKeeperClie
   });
 
   it('addAuth with an unknown scheme closes the session', async () => {
-    const eve = await bed().connect();
+    const eve = await fixture().connect();
     const error = await rejection(eve.addAuth('nosuch', 'x'));
     assert.ok(isZooKeeperError(error) && error.code === 'AUTHFAILED');
     assert.equal(
@@ -251,7 +251,7 @@ function permissionMethods(bed: () => ClientFixture, client: () => ZooKeeperClie
   });
 }
 
-function quotaMethods(bed: () => ClientFixture, client: () => ZooKeeperClient): void {
+function quotaMethods(fixture: () => ClientFixture, client: () => ZooKeeperClient): void {
   it('a hard quota refuses with QUOTAEXCEEDED', async () => {
     const zk = client();
     await zk.create('/znodes/q');
@@ -263,8 +263,8 @@ function quotaMethods(bed: () => ClientFixture, client: () => ZooKeeperClient): 
     await zk.create(`${quota}/q/zookeeper_stats`, 'count=0,bytes=0');
     await zk.create('/znodes/q/1');
     // Apache's leader counts what its own tree has, which may be behind that of a follower.
-    const { clientPort } = await bed().ensemble.leader();
-    await using there = await bed().connect({}, '', `127.0.0.1:${clientPort}`);
+    const { clientPort } = await fixture().ensemble.leader();
+    await using there = await fixture().connect({}, '', `127.0.0.1:${clientPort}`);
     await waitFor('the leader to count both', 20_000, async () => {
       const { data } = await there.getData(`${quota}/q/zookeeper_stats`);
       return Buffer.from(data ?? [])

@@ -16,7 +16,7 @@ import { ROOT, type ServerKind, ServerProcess } from '../process/server-process.
 import { readContents } from './contents.ts';
 import { SUPER } from './load.ts';
 
-/** What it is a copy of: a server that stands alone, or a member of three. */
+/** What it is a copy of: a standalone server, or a member of three. */
 export type KeptName = 'alone' | 'member';
 
 export const CONTENTS = 'contents.txt';

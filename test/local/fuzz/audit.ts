@@ -3,7 +3,7 @@
  * remain of the fuzzed clients after they have left.
  */
 
-import type { Bed } from './bed.ts';
+import type { Fixture } from './fixture.ts';
 import { expectThat } from './finding.ts';
 import { HealthySessions } from './healthy.ts';
 import { Ledger } from './ledger.ts';
@@ -13,16 +13,16 @@ const OWN_SESSIONS = 1 + HealthySessions.count.sessions;
 
 export class Audit {
   readonly ledger = new Ledger();
-  readonly #bed: Bed;
+  readonly #fixture: Fixture;
 
-  constructor(bed: Bed) {
-    this.#bed = bed;
+  constructor(fixture: Fixture) {
+    this.#fixture = fixture;
   }
 
   expectExplained(): void {
     const { lastProcessedZxid, digest, digestMismatchCount, sessionCount } =
-      this.#bed.peer.status();
-    for (const { bytes } of this.#bed.tap.take(lastProcessedZxid)) this.ledger.apply(bytes);
+      this.#fixture.peer.status();
+    for (const { bytes } of this.#fixture.tap.take(lastProcessedZxid)) this.ledger.apply(bytes);
     const wanted = this.ledger.digest();
     expectThat(digest === wanted, () => `The tree has digest ${digest}, wanted ${wanted}`);
     expectThat(digestMismatchCount === 0, () => 'The server finds its own digests wrong');
@@ -34,9 +34,9 @@ export class Audit {
   }
 
   expectNothingLeft(): void {
-    const status = this.#bed.peer.status();
+    const status = this.#fixture.peer.status();
     const { connectionCount, outstandingRequestCount } = status;
-    const rows = new Map(this.#bed.peer.metrics().map(({ name, value }) => [name, value]));
+    const rows = new Map(this.#fixture.peer.metrics().map(({ name, value }) => [name, value]));
     const found = {
       sessions: status.sessionCount + status.localSessionCount,
       connections: connectionCount,

@@ -3,7 +3,7 @@
  * request must have been answered and their memory use must be within limits.
  */
 
-import type { Bed } from './bed.ts';
+import type { Fixture } from './fixture.ts';
 import { Cells } from './cells.ts';
 import { Conversation, type Rules } from './conversation.ts';
 import { expectThat } from './finding.ts';
@@ -16,28 +16,28 @@ export class FuzzedConnections {
   /** Inputs that the server has got at least the first byte of. */
   inputCount = 0;
   connectionCount = 0;
-  readonly #bed: Bed;
+  readonly #fixture: Fixture;
   readonly #rules: Rules;
   #clients: FuzzClient[] = [];
   #messages: Message[] = [];
   /** Of a connection that was lost; it lives until it expires, or somebody ends it. */
   #lostSession: SessionId | null = null;
 
-  constructor(bed: Bed) {
-    this.#bed = bed;
-    const { juteMaxBufferBytes, authentication } = bed.config;
+  constructor(fixture: Fixture) {
+    this.#fixture = fixture;
+    const { juteMaxBufferBytes, authentication } = fixture.config;
     const mayAlwaysClose =
-      bed.kind.name === 'throttled' || authentication.requiredSchemes.length > 0;
+      fixture.kind.name === 'throttled' || authentication.requiredSchemes.length > 0;
     this.#rules = { frameBytesMax: juteMaxBufferBytes, mayAlwaysClose };
   }
 
   /** A turn is open then. */
   connect(label: string): FuzzClient {
-    const client = this.#bed.connect();
+    const client = this.#fixture.connect();
     client.label = label;
     client.conversation = new Conversation(this.#rules);
     // What becomes of it is decided by the servers among themselves.
-    client.conversation.mayClose = !this.#bed.hasRole;
+    client.conversation.mayClose = !this.#fixture.hasRole;
     this.#clients.push(client);
     this.connectionCount++;
     return client;
@@ -79,13 +79,13 @@ export class FuzzedConnections {
 
   /** Everything that waits goes on, everything is answered, and the connections end. */
   settle(beforeHangUp?: () => void): void {
-    const bed = this.#bed;
-    bed.isLogStuck = false;
+    const fixture = this.#fixture;
+    fixture.isLogStuck = false;
     for (const client of this.#clients) client.startReading();
-    bed.run();
+    fixture.run();
     beforeHangUp?.();
     for (const client of this.#clients) this.#settleOne(client);
-    if (this.#clients.length > 0) bed.run();
+    if (this.#clients.length > 0) fixture.run();
     this.#clients = [];
     for (const { delivery } of this.#messages.splice(0)) {
       if (delivery === null) continue;
@@ -96,7 +96,7 @@ export class FuzzedConnections {
 
   #settleOne(client: FuzzClient): void {
     const { connection, conversation } = client;
-    const isServed = this.#bed.hasRole || client.label === 'read-only mode';
+    const isServed = this.#fixture.hasRole || client.label === 'read-only mode';
     if (isServed && !client.isOver) {
       const { state } = connection;
       expectThat(state !== 'connecting', () => 'A session is neither opened nor refused at rest');

@@ -5,7 +5,7 @@
  */
 
 import type { ClientConnection } from '#server/peer/clients/client-connection.js';
-import type { Bed } from './bed.ts';
+import type { Fixture } from './fixture.ts';
 import type { Delivery } from './cells.ts';
 import type { Conversation } from './conversation.ts';
 import { observe } from './observe.ts';
@@ -36,7 +36,7 @@ export class FuzzClient {
   closed: '' | 'gently' | 'cut' = '';
   /** What states have to remember. */
   label = '';
-  readonly #bed: Bed;
+  readonly #fixture: Fixture;
   #isGone = false;
   /** The turn in which the server has last read, and how much came after it had paused. */
   #readTurn = -1;
@@ -47,8 +47,8 @@ export class FuzzClient {
   /** The beginning of a frame. */
   #partial = new Uint8Array(0);
 
-  constructor(bed: Bed, connection: ClientConnection) {
-    this.#bed = bed;
+  constructor(fixture: Fixture, connection: ClientConnection) {
+    this.#fixture = fixture;
     this.connection = connection;
   }
 
@@ -91,10 +91,10 @@ export class FuzzClient {
     this.#isGone = true;
     this.end?.onClosed(false);
     this.conversation?.onClosed(false);
-    this.#bed.onGone(this);
+    this.#fixture.onGone(this);
   }
 
-  /** From the bed: the turn is over. True when the server has closed the connection. */
+  /** From the fixture: the turn is over. True when the server has closed the connection. */
   takeOutput(): boolean {
     const { connection } = this;
     if (this.isOver) return false;
@@ -112,28 +112,28 @@ export class FuzzClient {
     this.#heldBytes = [];
     this.end?.onClosed(true);
     this.conversation?.onClosed(true);
-    this.#bed.onGone(this);
+    this.#fixture.onGone(this);
     return true;
   }
 
   #mayHandOver(length: number): boolean {
     if (this.#unread.length > 0) return false;
     if (!this.connection.pauseReading) return true;
-    if (this.#readTurn !== this.#bed.turnCount) return false;
+    if (this.#readTurn !== this.#fixture.turnCount) return false;
     return this.#lateBytes + length <= READ_BYTES_MAX;
   }
 
   #handOver(bytes: Uint8Array, message: Message | null): void {
     const { connection } = this;
     if (message !== null && message.delivery === null) {
-      const state = observe(this, this.#bed.hasRole);
+      const state = observe(this, this.#fixture.hasRole);
       message.delivery = { what: message.what, state, outcome: null };
     }
     const delivery = message?.delivery ?? null;
     if (connection.pauseReading) {
       this.#lateBytes += bytes.length;
     } else {
-      this.#readTurn = this.#bed.turnCount;
+      this.#readTurn = this.#fixture.turnCount;
       this.#lateBytes = 0;
     }
     // A connection that closes does not hear it any more.
@@ -141,7 +141,7 @@ export class FuzzClient {
     if (isHeard || delivery !== null) {
       this.conversation?.onSent(isHeard ? bytes : new Uint8Array(0), delivery);
     }
-    this.#bed.peer.onClientBytes(connection.id, bytes, 0, bytes.length);
+    this.#fixture.peer.onClientBytes(connection.id, bytes, 0, bytes.length);
   }
 
   #receive(bytes: Uint8Array): void {

@@ -17,7 +17,7 @@ import {
 } from '@zabra/protocol';
 import { digestIdentity } from '#server/ops/digest-provider.js';
 import { HASHES } from '#server/peer/fixture-config.test-kit.js';
-import type { Bed } from './bed.ts';
+import type { Fixture } from './fixture.ts';
 import { HEALTHY_ROOT } from './dictionary.ts';
 import { expectThat } from './finding.ts';
 import { logIn } from './log-in.ts';
@@ -41,17 +41,17 @@ interface HealthyNode {
 }
 
 export class HealthySessions {
-  readonly #bed: Bed;
+  readonly #fixture: Fixture;
   readonly #writer: WireClient;
   readonly #watcher: WireClient;
   readonly #nodes: readonly HealthyNode[];
   #askedCount = 0;
   #answeredCount = 0;
 
-  constructor(bed: Bed) {
-    this.#bed = bed;
-    this.#writer = new WireClient(bed, 'the healthy writer');
-    this.#watcher = new WireClient(bed, 'the healthy watcher', (event) => this.#onEvent(event));
+  constructor(fixture: Fixture) {
+    this.#fixture = fixture;
+    this.#writer = new WireClient(fixture, 'the healthy writer');
+    this.#watcher = new WireClient(fixture, 'the healthy watcher', (event) => this.#onEvent(event));
     this.#nodes = Array.from({ length: NODE_COUNT }, (_, index) => ({
       path: `${HEALTHY_ROOT}/${index}`,
       version: 0,
@@ -66,7 +66,7 @@ export class HealthySessions {
         w.int(0);
       });
     }
-    bed.run();
+    fixture.run();
     this.#watch();
   }
 
@@ -130,7 +130,7 @@ export class HealthySessions {
   #connect(): void {
     for (const client of [this.#writer, this.#watcher]) {
       client.connect();
-      logIn(this.#bed, client, HEALTHY_CREDENTIALS);
+      logIn(this.#fixture, client, HEALTHY_CREDENTIALS);
     }
   }
 
@@ -139,7 +139,7 @@ export class HealthySessions {
       w.string(HEALTHY_ROOT);
       w.int(RECURSIVE);
     });
-    this.#bed.run();
+    this.#fixture.run();
   }
 
   #onEvent({ type, path }: WatcherEvent): void {

@@ -8,7 +8,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { JUTE_MAXBUFFER_DEFAULT, type JuteWriter, OpCode } from '@zabra/protocol';
-import { Bed } from './bed.ts';
+import { Fixture } from './fixture.ts';
 import { connectFrame, createFrame, requestFrame } from './frames.ts';
 import { type FuzzClient, READ_BYTES_MAX } from './fuzz-client.ts';
 import { usedBytes } from './memory.ts';
@@ -24,7 +24,12 @@ const OVERHEAD_BYTES = 64 * 1024;
 const ALLOWED_BYTES = 2 * FRAME_BYTES_MAX + READ_BYTES_MAX + OVERHEAD_BYTES;
 
 /** Sends in reads of a socket, for as long as the server reads, and one read more. */
-function pour(bed: Bed, client: FuzzClient, next: () => Uint8Array, bytesMax: number): number {
+function pour(
+  fixture: Fixture,
+  client: FuzzClient,
+  next: () => Uint8Array,
+  bytesMax: number,
+): number {
   const { connection } = client;
   let sent = 0;
   let isLast = false;
@@ -34,19 +39,19 @@ function pour(bed: Bed, client: FuzzClient, next: () => Uint8Array, bytesMax: nu
       isLast = connection.pauseReading;
       const part = bytes.subarray(at, at + READ_BYTES_MAX);
       // Straight to the machine: what it does not take is not kept here either.
-      bed.peer.onClientBytes(connection.id, part, 0, part.length);
+      fixture.peer.onClientBytes(connection.id, part, 0, part.length);
       sent += part.length;
     }
   }
   return sent;
 }
 
-function open(bed: Bed): FuzzClient {
-  const client = bed.connect();
+function open(fixture: Fixture): FuzzClient {
+  const client = fixture.connect();
   client.feed(connectFrame(null));
-  bed.run();
+  fixture.run();
   assert.equal(client.connection.state, 'open');
-  bed.openTurn();
+  fixture.openTurn();
   return client;
 }
 
@@ -78,27 +83,27 @@ const ROWS: readonly (readonly [name: string, sticks: boolean, make: () => Uint8
 describe('a connection that sends as much as the server accepts', () => {
   for (const [name, sticks, make] of ROWS) {
     it(`makes the server hold at most twice the frame limit: ${name}`, (t) => {
-      const bed = new Bed(KIND);
-      const clients = Array.from({ length: CONNECTIONS }, () => open(bed));
-      bed.run();
-      const before = usedBytes(bed.diskBytes);
-      bed.openTurn();
+      const fixture = new Fixture(KIND);
+      const clients = Array.from({ length: CONNECTIONS }, () => open(fixture));
+      fixture.run();
+      const before = usedBytes(fixture.diskBytes);
+      fixture.openTurn();
       for (const client of clients) {
         if (sticks) {
-          bed.isLogStuck = true;
+          fixture.isLogStuck = true;
           const first = createFrame(1, '/first');
-          bed.peer.onClientBytes(client.connection.id, first, 0, first.length);
+          fixture.peer.onClientBytes(client.connection.id, first, 0, first.length);
           const frame = make();
-          const sent = pour(bed, client, () => frame, 6 * FRAME_BYTES_MAX);
+          const sent = pour(fixture, client, () => frame, 6 * FRAME_BYTES_MAX);
           assert.ok(sent < 6 * FRAME_BYTES_MAX, 'The server reads on and on');
         } else {
           const frame = longPath(FRAME_BYTES_MAX);
           const parts = [frame.subarray(0, 700_001), frame.subarray(700_001, frame.length - 1)];
-          for (const part of parts) pour(bed, client, () => part, 1);
+          for (const part of parts) pour(fixture, client, () => part, 1);
         }
       }
-      bed.closeTurn();
-      const kept = (usedBytes(bed.diskBytes) - before) / CONNECTIONS;
+      fixture.closeTurn();
+      const kept = (usedBytes(fixture.diskBytes) - before) / CONNECTIONS;
       assert.ok(clients.every(({ isOver }) => !isOver));
       assert.ok(kept <= ALLOWED_BYTES, `Each keeps ${kept} bytes, wanted at most ${ALLOWED_BYTES}`);
       t.diagnostic(`each connection keeps ${Math.round(kept)} bytes`);

@@ -13,7 +13,7 @@ import {
   writeAclVector,
   writeMultiRequest,
 } from '@zabra/protocol';
-import type { Bed } from './bed.ts';
+import type { Fixture } from './fixture.ts';
 import { HEALTHY_ROOT } from './dictionary.ts';
 import type { Ledger } from './ledger.ts';
 import { logIn } from './log-in.ts';
@@ -46,12 +46,12 @@ const MULTI_BYTES_MAX = 1500;
 const OPERATION_BYTES = 40;
 
 export class Janitor {
-  readonly #bed: Bed;
+  readonly #fixture: Fixture;
   readonly #client: WireClient;
 
-  constructor(bed: Bed, bigBytes: number) {
-    this.#bed = bed;
-    this.#client = new WireClient(bed, 'the janitor');
+  constructor(fixture: Fixture, bigBytes: number) {
+    this.#fixture = fixture;
+    this.#client = new WireClient(fixture, 'the janitor');
     this.#connect();
     this.#client.ask(OpCode.create, (w) => {
       w.string(BIG_NODE);
@@ -59,7 +59,7 @@ export class Janitor {
       writeAclVector(w, READ_ACL_UNSAFE);
       w.int(0);
     });
-    bed.run();
+    fixture.run();
   }
 
   setStage(): void {
@@ -71,7 +71,7 @@ export class Janitor {
       }),
     );
     this.#multi(ops);
-    this.#bed.run();
+    this.#fixture.run();
   }
 
   /** Children before their parents; what cannot be removed gets its first ACL back. */
@@ -95,7 +95,7 @@ export class Janitor {
     for (const path of ['/', '/zookeeper', '/zookeeper/quota']) {
       this.#client.ask(OpCode.setACL, (w) => this.#writeOpenAcl(w, path));
     }
-    this.#bed.run();
+    this.#fixture.run();
   }
 
   keepAlive(): void {
@@ -116,7 +116,7 @@ export class Janitor {
 
   #connect(): void {
     this.#client.connect();
-    logIn(this.#bed, this.#client, SUPER_CREDENTIALS);
+    logIn(this.#fixture, this.#client, SUPER_CREDENTIALS);
   }
 
   #writeOpenAcl(w: JuteWriter, path: string): void {

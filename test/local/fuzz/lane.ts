@@ -85,13 +85,13 @@ export async function runLane(options: LaneOptions): Promise<LaneResult> {
       slowness.evaluate(batch, server.longestTurnMs) ??
       (await server.reports.expectPrometheus().then(() => null, messageOf));
     if (message !== null) {
-      const events = server.bed.events.slice(-EVENTS_SHOWN).map((event) => event.message);
+      const events = server.fixture.events.slice(-EVENTS_SHOWN).map((event) => event.message);
       failure = { message, batchIndex: batches, batchSeed, events };
       break;
     }
     batches++;
     if (server.connections.inputCount >= everyInputs * (samples.length + 1)) {
-      const bytes = usedBytes(server.bed.diskBytes);
+      const bytes = usedBytes(server.fixture.diskBytes);
       samples.push({ inputs: server.connections.inputCount, bytes });
     }
   }

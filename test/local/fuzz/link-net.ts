@@ -5,7 +5,7 @@
  */
 
 import { isLinkKind, type LinkKind, type Listen, type Output } from '#server/peer/api/ready.js';
-import type { Host } from './bed.ts';
+import type { Host } from './fixture.ts';
 
 interface End {
   readonly host: Host;

@@ -6,15 +6,15 @@
 import { base64, DigestResponse, JuteWriter, OpCode } from '@zabra/protocol';
 import { SASL_SCHEME } from '#server/ops/auth.js';
 import { HASHES } from '#server/peer/fixture-config.test-kit.js';
-import type { Bed } from './bed.ts';
+import type { Fixture } from './fixture.ts';
 import { SASL_JANITOR, SASL_JANITOR_PASSWORD, SASL_PASSWORD, SASL_USER } from './servers.ts';
 import type { WireClient } from './wire-client.ts';
 
 const NONCE_BYTES = 30;
 const REALM = 'zk-sasl-md5';
 
-export function logIn(bed: Bed, client: WireClient, credentials: string): void {
-  const { requiredSchemes } = bed.config.authentication;
+export function logIn(fixture: Fixture, client: WireClient, credentials: string): void {
+  const { requiredSchemes } = fixture.config.authentication;
   if (requiredSchemes.includes(SASL_SCHEME)) {
     client.ask(OpCode.sasl, (w) => w.bytes(new Uint8Array(0)));
     client.ask(OpCode.sasl, (w) => w.bytes(answer(SASL_JANITOR, SASL_JANITOR_PASSWORD)));
@@ -25,10 +25,10 @@ export function logIn(bed: Bed, client: WireClient, credentials: string): void {
     w.string('digest');
     w.bytes(auth);
   });
-  bed.run();
+  fixture.run();
 }
 
-/** Answers to the challenge of a bed: right, of a wrong password, and of nobody. */
+/** Answers to the challenge of a fixture: right, of a wrong password, and of nobody. */
 export function saslTokens(): readonly Uint8Array[] {
   const right = answer(SASL_USER, SASL_PASSWORD);
   return [new Uint8Array(0), right, answer(SASL_USER, 'wrong'), answer('nobody', SASL_PASSWORD)];

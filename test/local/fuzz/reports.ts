@@ -7,7 +7,7 @@ import { MetricsText } from '#server/admin/metrics-text.js';
 import { AUDIT_SOURCE } from '#server/peer/clients/audit-log.js';
 import { ADMIN_COMMANDS } from '#server/peer/view/admin-commands.js';
 import { jsonText } from '#server/peer/view/json-text.js';
-import type { Bed } from './bed.ts';
+import type { Fixture } from './fixture.ts';
 import { expectThat } from './finding.ts';
 import * as forms from './report-forms.ts';
 
@@ -16,12 +16,12 @@ const LISTS: readonly string[] = ['dump', 'wchc', 'wchp'];
 const WORLD = { properties: new Map(), configText: null, snapshotTime: () => 0 };
 
 export class Reports {
-  readonly #bed: Bed;
+  readonly #fixture: Fixture;
   #metrics: MetricsText | null = null;
 
-  constructor(bed: Bed) {
-    this.#bed = bed;
-    bed.onEvent = ({ source, message }) => {
+  constructor(fixture: Fixture) {
+    this.#fixture = fixture;
+    fixture.onEvent = ({ source, message }) => {
       if (source === AUDIT_SOURCE) forms.expectAuditLine(message);
       else forms.expectLogMessage(message);
     };
@@ -37,25 +37,25 @@ export class Reports {
   }
 
   async expectPrometheus(): Promise<void> {
-    this.#metrics ??= new MetricsText(this.#bed.peer, 0, '3.9');
+    this.#metrics ??= new MetricsText(this.#fixture.peer, 0, '3.9');
     forms.expectPrometheus(await this.#metrics.read());
   }
 
   #expect(words: readonly string[], commands: readonly string[]): void {
-    const bed = this.#bed;
+    const fixture = this.#fixture;
     const asked = words.map((word) => {
-      const [client, chunks] = [bed.connect(), [] as Uint8Array[]];
+      const [client, chunks] = [fixture.connect(), [] as Uint8Array[]];
       client.onBytes = (bytes) => void chunks.push(bytes);
       client.feed(Buffer.from(word));
       return { word, client, chunks };
     });
-    bed.run();
+    fixture.run();
     for (const { word, client, chunks } of asked) {
       expectThat(client.closed === 'gently', () => `The answer to ${word} does not end`);
       forms.expectWord(word, Buffer.concat(chunks).toString());
     }
     for (const command of commands) {
-      const json = bed.peer.admin.answer(command, new Map(), WORLD);
+      const json = fixture.peer.admin.answer(command, new Map(), WORLD);
       forms.expectJson(command, [...jsonText(json)].join(''));
     }
   }

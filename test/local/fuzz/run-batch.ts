@@ -5,7 +5,7 @@
  */
 
 import { Audit } from './audit.ts';
-import { Bed } from './bed.ts';
+import { Fixture } from './fixture.ts';
 import { FuzzedConnections } from './connections.ts';
 import { expectThat } from './finding.ts';
 import type { FuzzClient } from './fuzz-client.ts';
@@ -26,7 +26,7 @@ type Bytes = Uint8Array<ArrayBuffer>;
 const NOTHING: Bytes = new Uint8Array(0);
 
 export class ServerUnderTest {
-  readonly bed: Bed;
+  readonly fixture: Fixture;
   readonly audit: Audit;
   readonly healthy: HealthySessions;
   readonly connections: FuzzedConnections;
@@ -37,13 +37,13 @@ export class ServerUnderTest {
   readonly #janitor: Janitor;
 
   constructor(kind: ServerKind) {
-    this.bed = new Bed(kind);
-    this.reports = new Reports(this.bed);
-    this.audit = new Audit(this.bed);
-    this.connections = new FuzzedConnections(this.bed);
-    this.#janitor = new Janitor(this.bed, kind.bigBytes);
-    this.healthy = new HealthySessions(this.bed);
-    this.bed.onSecond = () => this.#keepAlive();
+    this.fixture = new Fixture(kind);
+    this.reports = new Reports(this.fixture);
+    this.audit = new Audit(this.fixture);
+    this.connections = new FuzzedConnections(this.fixture);
+    this.#janitor = new Janitor(this.fixture, kind.bigBytes);
+    this.healthy = new HealthySessions(this.fixture);
+    this.fixture.onSecond = () => this.#keepAlive();
     this.audit.expectExplained();
   }
 
@@ -58,10 +58,10 @@ export class ServerUnderTest {
   /** A process that is suspended in a turn, or has to wait, does not work for so long. */
   #measured(run: () => void): void {
     const began = process.cpuUsage();
-    this.bed.longestTurnMs = 0;
+    this.fixture.longestTurnMs = 0;
     run();
     const { user, system } = process.cpuUsage(began);
-    const turnMs = Math.min(this.bed.longestTurnMs, (user + system) / 1000);
+    const turnMs = Math.min(this.fixture.longestTurnMs, (user + system) / 1000);
     this.longestTurnMs = Math.max(this.longestTurnMs, turnMs);
   }
 
@@ -71,7 +71,7 @@ export class ServerUnderTest {
     let carried = NOTHING;
     let left = 0;
     for (const input of inputs) {
-      if (input.healthy >= 0 && this.bed.hasRole) this.healthy.act(input.healthy);
+      if (input.healthy >= 0 && this.fixture.hasRole) this.healthy.act(input.healthy);
       if (client === null || this.#mustEnter(client, state, left, input)) {
         client = this.#enter(state, input);
         carried = NOTHING;
@@ -79,33 +79,33 @@ export class ServerUnderTest {
       }
       carried = this.#send(client, input, carried, state.burst > 0);
       left--;
-      if (state.burst === 0) for (let turn = 0; turn < input.turns; turn++) this.bed.turn();
-      expectThat(this.bed.peer.ready.exit === null, () => 'The server wants to end');
+      if (state.burst === 0) for (let turn = 0; turn < input.turns; turn++) this.fixture.turn();
+      expectThat(this.fixture.peer.ready.exit === null, () => 'The server wants to end');
     }
     if (client !== null && carried.length > 0) {
-      this.bed.openTurn();
+      this.fixture.openTurn();
       client.feed(carried);
     }
     this.connections.settle(() => {
       const isConnected = client?.isOver === false && client.connection.state === 'open';
-      if (isConnected && this.bed.hasRole) this.reports.expectLists();
+      if (isConnected && this.fixture.hasRole) this.reports.expectLists();
     });
-    if (!this.bed.hasRole) this.#regainRole();
+    if (!this.fixture.hasRole) this.#regainRole();
     this.healthy.expectRest();
   }
 
   /** `left`: inputs that the state has room for, where it passes. */
   #mustEnter(client: FuzzClient, state: State, left: number, input: Input): boolean {
     if (client.isOver || (state.burst > 0 && left <= 0)) return true;
-    return input.isFresh && observe(client, this.bed.hasRole) !== state.name;
+    return input.isFresh && observe(client, this.fixture.hasRole) !== state.name;
   }
 
   #enter(state: State, input: Input): FuzzClient {
-    const { bed } = this;
+    const { fixture } = this;
     this.connections.settle();
-    if (!bed.hasRole && !NEEDS_NO_ROLE.has(state.name)) this.#regainRole();
+    if (!fixture.hasRole && !NEEDS_NO_ROLE.has(state.name)) this.#regainRole();
     const stage: Stage = {
-      bed,
+      fixture,
       variation: input.bytes.length,
       connect: (label) => this.connections.connect(label),
       beforeRoleEnds: () => this.#beforeRoleEnds(),
@@ -115,7 +115,7 @@ export class ServerUnderTest {
 
   /** Returns the bytes that are to come together with the next input. */
   #send(client: FuzzClient, input: Input, carried: Bytes, isBurst: boolean): Bytes {
-    const { bed } = this;
+    const { fixture } = this;
     const message = this.connections.message(input.what);
     if (input.isMutated) this.mutatedCount++;
     const { bytes, session } = fillIn(input.bytes, this.connections.session);
@@ -127,10 +127,10 @@ export class ServerUnderTest {
     let at = 0;
     for (const cut of [...input.cuts, bytes.length]) {
       const next = Math.min(Math.max(at, carried.length + cut), end);
-      bed.openTurn();
+      fixture.openTurn();
       client.feed(whole.subarray(at, next), message);
       at = next;
-      if (input.isSlow && !isBurst) bed.closeTurn();
+      if (input.isSlow && !isBurst) fixture.closeTurn();
     }
     this.connections.expectBounded(client);
     return whole.slice(end);
@@ -138,13 +138,13 @@ export class ServerUnderTest {
 
   /** As clients do; they have nobody to ping while there is no role. */
   #keepAlive(): void {
-    if (!this.bed.hasRole) return;
+    if (!this.fixture.hasRole) return;
     this.healthy.keepAlive();
     this.#janitor.keepAlive();
   }
 
   #beforeRoleEnds(): void {
-    this.bed.run();
+    this.fixture.run();
     this.healthy.expectRest();
     this.healthy.letGo();
     this.#janitor.letGo();
@@ -152,13 +152,13 @@ export class ServerUnderTest {
   }
 
   #regainRole(): void {
-    this.bed.regainRole();
+    this.fixture.regainRole();
     this.healthy.comeBack();
     this.#janitor.comeBack();
   }
 
   #finish(): void {
-    this.bed.pass(SESSION_MS_MAX + 2 * TICK_MS);
+    this.fixture.pass(SESSION_MS_MAX + 2 * TICK_MS);
     this.healthy.expectRest();
     this.audit.expectExplained();
     this.reports.expectAll();

@@ -4,7 +4,7 @@
  */
 
 import { type JuteWriter, OpCode, writeAuthPacket } from '@zabra/protocol';
-import type { Bed } from './bed.ts';
+import type { Fixture } from './fixture.ts';
 import { Finding } from './finding.ts';
 import {
   bigMultiFrame,
@@ -23,7 +23,7 @@ import { BIG_BYTES, type ServerKind } from './servers.ts';
 
 /** What entering a state needs of the run. */
 export interface Stage {
-  readonly bed: Bed;
+  readonly fixture: Fixture;
   /** Any number: where a message is cut, which of several ways is taken. */
   readonly variation: number;
   /** A connection that is judged; a turn is open then. */
@@ -102,8 +102,8 @@ export const STATES: readonly State[] = [
   lasting('open, read-only wanted', isAny, (stage) => opened(stage, 'open, read-only wanted')),
   lasting('resumed', isAny, (stage) => {
     const client = renewing(stage, 'resumed');
-    stage.bed.run();
-    authenticate(stage.bed, client);
+    stage.fixture.run();
+    authenticate(stage.fixture, client);
     return client;
   }),
   lasting('inside a frame', isAny, (stage) => {
@@ -123,16 +123,16 @@ export const STATES: readonly State[] = [
   lasting('held', isThrottled, (stage) => {
     const filler = opened(stage, '');
     const client = opened(stage, '');
-    stage.bed.isLogStuck = true;
+    stage.fixture.isLogStuck = true;
     filler.feed(joined([1, 2, 3, 4].map((xid) => createFrame(xid, `/w${xid}`))));
     client.feed(getDataFrame(1, '/a'));
-    stage.bed.closeTurn();
+    stage.fixture.closeTurn();
     return client;
   }),
   keeping('throttled', isThrottled, (stage) => {
     const client = opened(stage, '');
-    stage.bed.isLogStuck = true;
-    stage.bed.openTurn();
+    stage.fixture.isLogStuck = true;
+    stage.fixture.openTurn();
     const frames = Array.from({ length: OUTSTANDING }, (_, xid) => createFrame(xid, `/w${xid}`));
     client.feed(joined(frames));
     return client;
@@ -140,7 +140,7 @@ export const STATES: readonly State[] = [
   keeping('not reading', isRoomy, (stage) => {
     const client = opened(stage, '');
     client.stopReading();
-    stage.bed.openTurn();
+    stage.fixture.openTurn();
     client.feed(joined([1, 2, 3].map((xid) => getDataFrame(xid, BIG_NODE))));
     return client;
   }),
@@ -168,22 +168,22 @@ export const STATES: readonly State[] = [
   passing('cut', isAny, (stage) => saying(stage, '', Uint8Array.of(0xff, 0xff, 0xff, 0xff))),
   { ...passing('role over', isFollower, endRole), burst: ROLE_BURST },
   lasting('not serving', isMember, (stage) => {
-    if (stage.bed.hasRole) {
+    if (stage.fixture.hasRole) {
       stage.beforeRoleEnds();
-      stage.bed.loseRole();
+      stage.fixture.loseRole();
     }
     return stage.connect('');
   }),
   lasting('read-only mode', isReadOnly, (stage) => {
-    const { bed } = stage;
-    if (bed.hasRole) {
+    const { fixture } = stage;
+    if (fixture.hasRole) {
       stage.beforeRoleEnds();
-      bed.loseRole();
+      fixture.loseRole();
     }
-    bed.until('read-only mode', () => bed.peer.status().readOnly);
+    fixture.until('read-only mode', () => fixture.peer.status().readOnly);
     const client = stage.connect('read-only mode');
     client.feed(connectFrame(null, true));
-    bed.run();
+    fixture.run();
     return client;
   }),
 ];
@@ -216,25 +216,25 @@ function weightOf(name: StateName): number {
 
 /** With a session of its own, and logged in where that is needed; at rest. */
 function opened(stage: Stage, label: string): FuzzClient {
-  const { bed } = stage;
+  const { fixture } = stage;
   const client = stage.connect(label);
   client.feed(connectFrame(null, label === 'open, read-only wanted'));
-  bed.run();
-  if (label !== 'must authenticate' && label !== 'SASL in progress') authenticate(bed, client);
+  fixture.run();
+  if (label !== 'must authenticate' && label !== 'SASL in progress') authenticate(fixture, client);
   return client;
 }
 
-function authenticate(bed: Bed, client: FuzzClient): void {
-  if (!bed.config.authentication.requiredSchemes.includes('sasl')) return;
-  bed.openTurn();
+function authenticate(fixture: Fixture, client: FuzzClient): void {
+  if (!fixture.config.authentication.requiredSchemes.includes('sasl')) return;
+  fixture.openTurn();
   client.feed(joined([saslRequest(1, NO_TOKEN), saslRequest(2, RIGHT_TOKEN)]));
-  bed.run();
+  fixture.run();
 }
 
 /** Open, and these bytes are said in the turn that is open now. */
 function saying(stage: Stage, label: string, bytes: Uint8Array): FuzzClient {
   const client = opened(stage, label);
-  stage.bed.openTurn();
+  stage.fixture.openTurn();
   client.feed(bytes);
   return client;
 }
@@ -242,10 +242,10 @@ function saying(stage: Stage, label: string, bytes: Uint8Array): FuzzClient {
 /** Open, and what it says becomes no transaction before the state is left. */
 function waiting(stage: Stage, label: string, bytes: Uint8Array): FuzzClient {
   const client = opened(stage, label);
-  stage.bed.isLogStuck = true;
-  stage.bed.openTurn();
+  stage.fixture.isLogStuck = true;
+  stage.fixture.openTurn();
   client.feed(bytes);
-  stage.bed.closeTurn();
+  stage.fixture.closeTurn();
   return client;
 }
 
@@ -254,7 +254,7 @@ function renewing(stage: Stage, label: string): FuzzClient {
   const before = opened(stage, '');
   const session = before.conversation?.session as SessionId;
   before.hangUp();
-  stage.bed.turn();
+  stage.fixture.turn();
   const client = stage.connect(label);
   client.feed(connectFrame(session));
   return client;
@@ -262,41 +262,41 @@ function renewing(stage: Stage, label: string): FuzzClient {
 
 /** The server has said its last word, and closes when this turn ends. */
 function goodbye(stage: Stage): FuzzClient {
-  const { bed, variation } = stage;
+  const { fixture, variation } = stage;
   if (variation % 3 === 0) {
     const client = stage.connect('');
     client.feed(Uint8Array.from(Buffer.from('ruok')));
     return client;
   }
-  if (variation % 3 === 1 || bed.kind.place === 'alone') {
+  if (variation % 3 === 1 || fixture.kind.place === 'alone') {
     return saying(stage, '', requestFrame(1, UNKNOWN_OPCODE));
   }
   const client = opened(stage, '');
-  bed.openTurn();
+  fixture.openTurn();
   client.feed(requestFrame(1, OpCode.closeSession));
   for (let turns = 0; turns < ROLE_TURNS_MAX && !client.isOver; turns++) {
-    bed.openTurn();
+    fixture.openTurn();
     if (client.connection.closeAfterFlush) return client;
-    bed.closeTurn();
+    fixture.closeTurn();
   }
   throw new Finding('A closeSession is not answered');
 }
 
 /** With a write on its way and half a frame said, the server loses its role in this turn. */
 function endRole(stage: Stage): FuzzClient {
-  const { bed, variation } = stage;
-  if (!bed.hasRole) bed.regainRole();
+  const { fixture, variation } = stage;
+  if (!fixture.hasRole) fixture.regainRole();
   const client = opened(stage, 'role over');
   stage.beforeRoleEnds();
-  bed.openTurn();
+  fixture.openTurn();
   const frame = getDataFrame(2, '/a/b');
   client.feed(joined([createFrame(1, '/w'), frame.subarray(0, variation % frame.length)]));
-  bed.closeTurn();
-  bed.breakLinks();
+  fixture.closeTurn();
+  fixture.breakLinks();
   for (let turns = 0; turns < ROLE_TURNS_MAX; turns++) {
-    bed.openTurn();
-    if (!bed.isServing) return client;
-    bed.closeTurn();
+    fixture.openTurn();
+    if (!fixture.isServing) return client;
+    fixture.closeTurn();
   }
   throw new Finding('A server without its links goes on serving');
 }

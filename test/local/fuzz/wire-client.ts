@@ -19,7 +19,7 @@ import {
   writeConnectRequest,
   Xid,
 } from '@zabra/protocol';
-import type { Bed } from './bed.ts';
+import type { Fixture } from './fixture.ts';
 import { expectThat } from './finding.ts';
 import type { FuzzClient } from './fuzz-client.ts';
 
@@ -41,7 +41,7 @@ interface Asked {
 
 export class WireClient {
   readonly name: string;
-  readonly #bed: Bed;
+  readonly #fixture: Fixture;
   #client: FuzzClient | null = null;
   #hi = 0;
   #lo = 0;
@@ -52,8 +52,12 @@ export class WireClient {
   #mayEnd = false;
   readonly #onEvent: (event: WatcherEvent) => void;
 
-  constructor(bed: Bed, name: string, onEvent: (event: WatcherEvent) => void = () => undefined) {
-    this.#bed = bed;
+  constructor(
+    fixture: Fixture,
+    name: string,
+    onEvent: (event: WatcherEvent) => void = () => undefined,
+  ) {
+    this.#fixture = fixture;
     this.name = name;
     this.#onEvent = onEvent;
   }
@@ -62,13 +66,13 @@ export class WireClient {
     return this.#isConnected;
   }
 
-  /** Connects with its session, or for one; the bed runs meanwhile. */
+  /** Connects with its session, or for one; the fixture runs meanwhile. */
   connect(): void {
     const isNew = this.#hi === 0 && this.#lo === 0;
     this.#isConnected = false;
     this.#mayEnd = false;
     this.#asked = [];
-    const client = this.#bed.connect();
+    const client = this.#fixture.connect();
     this.#client = client;
     client.end = {
       onFrame: (frame) => this.#onFrame(frame),
@@ -88,7 +92,7 @@ export class WireClient {
     });
     w.patchInt(0, w.position - 4);
     client.feed(w.toBytes());
-    this.#bed.run();
+    this.#fixture.run();
     expectThat(this.#isConnected, () => `${this.name} gets no session`);
   }
 
@@ -100,7 +104,7 @@ export class WireClient {
   /** Sends a request; without a callback it must be answered with OK. */
   ask(opcode: number, write: (w: JuteWriter) => void, onReply?: OnReply): void {
     // First of all: with a new turn it may be time for a ping.
-    this.#bed.openTurn();
+    this.#fixture.openTurn();
     const xid = FIXED_XIDS.get(opcode) ?? ++this.#xid;
     const w = new JuteWriter(64);
     w.int(0);

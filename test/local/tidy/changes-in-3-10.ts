@@ -21,7 +21,7 @@ export const CHANGES_IN_3_10: readonly Change[] = [
     before: 'a client that restores its watches gets all missed events, regardless of ACLs',
     since: 'it gets no events for znodes that it may not read, as if it had stayed connected',
     ours: 'as 3.10',
-    test: [ASKED, 'tells a client that comes back nothing of what it may not read, and so do we'],
+    test: [ASKED, 'sends a reconnecting client no events for unreadable znodes, as does Zabra'],
   },
   {
     before:
@@ -29,44 +29,44 @@ export const CHANGES_IN_3_10: readonly Change[] = [
       'or crashes the server',
     since: 'text without numbers, or a quota without a path, is refused with -8',
     ours: 'as 3.10',
-    test: [ASKED, 'refuses a quota that nobody could read, or of no path, and so do we'],
+    test: [ASKED, 'rejects a quota that is malformed or has no path, as does Zabra'],
   },
   {
     before: 'a version that wraps around reaches -1, which means "any version"',
     since: 'version -1 is skipped',
     ours: 'as 3.10',
-    test: [ASKED, 'leaves out the version that means any, and so do we'],
+    test: [ASKED, 'skips the wildcard version -1 when a version wraps around, as does Zabra'],
   },
   {
     before:
       'a write right after a setACL is checked against either ACL, depending on thread timing',
     since: 'it is checked against the new ACL',
     ours: 'as 3.10',
-    test: [ASKED, 'judges a write by an ACL that is on its way, as we always did'],
+    test: [ASKED, 'checks a write against a pending ACL change, as Zabra always has'],
   },
   {
     before: 'a multiRead may contain any number of reads',
     since: 'more than 1000 reads (`multiRead.maxOps`) or 64 MiB of results are refused with -8',
     ours: 'as 3.9.5; `zabra.clientOutputBytesMax` bounds the answer',
-    test: [ASKED, 'refuses more than 1000 reads in one request, which we answer as 3.9.5 does'],
+    test: [ASKED, 'rejects a multiRead of more than 1000 reads, which Zabra and 3.9.5 accept'],
   },
   {
     before: 'a client can delete any empty znode with deleteContainer',
     since: 'its connection is closed without an answer',
     ours: 'returns -6, then closes the connection',
-    test: [ASKED, 'hangs up on a client that asks for deleteContainer, where we answer first'],
+    test: [ASKED, 'disconnects on deleteContainer without a reply, while Zabra replies first'],
   },
   {
     before: 'a container that never had a child is kept',
     since: 'it is deleted after 5 minutes',
     ours: 'as 3.9.5, unless `znode.container.maxNeverUsedIntervalMs` is set',
-    test: [ASKED, 'takes away containers that never had a child, which we keep as 3.9.5 does'],
+    test: [ASKED, 'deletes containers that never had a child, which Zabra and 3.9.5 keep'],
   },
   {
     before: 'clients can log in with DIGEST-MD5 while `fips-mode` is on, which is the default',
     since: 'they cannot',
     ours: 'as 3.9.5; with an explicit `fips-mode=true`, does not start if such users exist',
-    test: [ASKED, 'lets nobody in by DIGEST-MD5 unless it is told to, where we do as 3.9.5 does'],
+    test: [ASKED, 'refuses DIGEST-MD5 logins by default, which Zabra and 3.9.5 accept'],
   },
   {
     before: 'a SASL client that requests another authorization ID is admitted under its own name',
@@ -74,7 +74,7 @@ export const CHANGES_IN_3_10: readonly Change[] = [
     ours: 'as 3.9.5',
     test: [
       'packages/server/src/ops/digest-md5.test.ts',
-      'what Apache takes is taken, and proved in turn',
+      'tokens that Apache accepts are accepted, and are answered with rspauth',
     ],
   },
   {
@@ -86,7 +86,7 @@ export const CHANGES_IN_3_10: readonly Change[] = [
       'them',
     test: [
       'test/integration/interop/secure-client-parts.test.ts',
-      'reaches a member of ours by a reconfiguration of 3.10.0',
+      'is assigned to a Zabra member by a reconfiguration on a 3.10.0 leader',
     ],
   },
   {
@@ -95,7 +95,7 @@ export const CHANGES_IN_3_10: readonly Change[] = [
     ours: 'warns about a wrong name, and refuses it if that key is set to `true`',
     test: [
       'packages/server/src/io/tls/quorum-tls.test.ts',
-      'takes a certificate that names nobody here, and says so once, at both ends',
+      'accepts a certificate with no matching host name, and warns once on each side',
     ],
   },
   {
@@ -106,26 +106,29 @@ export const CHANGES_IN_3_10: readonly Change[] = [
     ours: 'as 3.9.5; does not start with the new keys',
     test: [
       `${CONFIG}/zoo-cfg-quorum-security.test.ts`,
-      'refuses stores that are for one direction alone',
+      'refuses client-only and server-only key stores and trust stores',
     ],
   },
   {
     before: '`autopurge.purgeInterval` is a number of hours',
     since: 'it may have a unit, as in `90m`',
     ours: 'as 3.10',
-    test: [`${CONFIG}/parse-rules.test.ts`, 'hours are a number of them, or a time with its unit'],
+    test: [
+      `${CONFIG}/parse-rules.test.ts`,
+      'hours accepts a plain number of hours or a duration with a unit',
+    ],
   },
   {
     before: '`mntr` does not count requests by operation',
     since: 'it has `zk_op_count_total` and 23 more such counters',
     ours: 'as 3.10',
-    test: [ASKED, 'counts requests by operation, and so do we'],
+    test: [ASKED, 'counts requests by operation, as does Zabra'],
   },
   {
     before: '`quit` exits the shell',
     since: '`exit` does too',
     ours: 'as 3.10',
-    test: ['packages/server/src/cli/shell/shell-golden.test.ts', 'exit is quit'],
+    test: ['packages/server/src/cli/shell/shell-golden.test.ts', 'exit is an alias for quit'],
   },
 ];
 

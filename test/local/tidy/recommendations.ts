@@ -30,7 +30,7 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
     ours: 'derives them from the wall clock, so that they do not repeat after a reboot',
     test: [
       `${PEER}/clients/handshake.test.ts`,
-      'gets an id with the time of day, which no restart of the machine sets back',
+      'gets an id based on the wall clock, which a reboot does not reset',
     ],
   },
   {
@@ -39,17 +39,14 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
     ours: 'keeps all replies of a connection in order',
     test: [
       `${PEER}/clients/requests.test.ts`,
-      'answers reads, pings, auth, syncs and refusals in their place behind slow writes',
+      'answers reads, pings, auth, syncs and refusals in order after slow writes',
     ],
   },
   {
     section: '7.2',
     theirs: 'echoes the null path of a sync',
     ours: 'refuses it with -5',
-    test: [
-      `${PEER}/clients/reply-forms.test.ts`,
-      'trap 54: sync asks nothing of its path, but that there is one',
-    ],
+    test: [`${PEER}/clients/reply-forms.test.ts`, 'trap 54: sync accepts any path except null'],
   },
   {
     section: '7.6',
@@ -57,7 +54,7 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
     ours: 'refuses sequential creates with -8 once the counter reaches that value',
     test: [
       `${OPS}/sequence.test.ts`,
-      'trap 25: at the end of the counter no number is given twice, and pzxid stands still',
+      'trap 25: an exhausted sequence counter repeats no number, and pzxid stops advancing',
     ],
   },
   {
@@ -73,10 +70,7 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
     section: '8.6',
     theirs: 'lets clients delete any empty znode with deleteContainer',
     ours: 'refuses the request with -6; its own cleanup deletes only containers and TTL znodes',
-    test: [
-      `${OPS}/delete.test.ts`,
-      'deleteContainer takes away empty containers and TTL znodes, and nothing else',
-    ],
+    test: [`${OPS}/delete.test.ts`, 'deleteContainer deletes only empty containers and TTL znodes'],
   },
   {
     section: '14',
@@ -84,7 +78,7 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
     ours: 'refuses malformed quota text with -8',
     test: [
       `${OPS}/quota.test.ts`,
-      'limits and usage that nobody could read, or of no path, are refused',
+      'quota limits and usage that are unparsable or have no target path are refused',
     ],
   },
   {
@@ -93,7 +87,7 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
     ours: 'closes the connection',
     test: [
       `${PEER}/clients/read-only-service.test.ts`,
-      'knows a session that nobody has told it of by its word where there are no local ones',
+      'without local sessions, accepts an unknown session on trust but creates none',
     ],
   },
   {
@@ -102,7 +96,7 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
     ours: 'removes the watch on the server with the last watcher of its path and type',
     test: [
       'packages/client/src/session/session-watches.test.ts',
-      'RemoveWatchesRequest asks the server only for the last watcher of its path and type',
+      'RemoveWatchesRequest is sent only for the last watcher of its path and type',
     ],
   },
   {
@@ -111,7 +105,7 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
     ours: 'treats both as unknown operations',
     test: [
       `${PEER}/clients/requests.test.ts`,
-      'trap 30: createSession behind the handshake gets no second ConnectResponse',
+      'trap 30: createSession after the handshake gets no second ConnectResponse',
     ],
   },
   {
@@ -120,7 +114,7 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
     ours: 'keeps one',
     test: [
       `${OPS}/replicated-state.test.ts`,
-      'trap 33: a write is judged by what is on its way, whoever sent it',
+      'trap 33: a write is validated against the in-flight writes of all sessions',
     ],
   },
 ];

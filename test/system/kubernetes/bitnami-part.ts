@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { CACHE, ROOT } from '../../integration/process/server-process.ts';
-import { type Bed, REGISTRY } from './bed.ts';
+import { type Fixture, REGISTRY } from './fixture.ts';
 import { CHART, Release } from './release.ts';
 import type { Step } from './transcript.ts';
 
@@ -11,11 +11,11 @@ const MODULES = 'java.se,jdk.unsupported,jdk.management,jdk.crypto.ec';
 const VALUES = join(ROOT, 'deploy/helm/zookeeper/values-bitnami.yaml');
 const TAKE_OVER = `upgrade my ${CHART} -f ${VALUES} --set image.registry=${REGISTRY}`;
 
-export async function bitnamiPart(bed: Bed): Promise<void> {
-  bed.transcript.begin("From Bitnami's chart, and back", TEXT);
-  await pushApacheImage(bed);
-  await Release.run(bed, ['my', 'theirs'], 3, async (release) => {
-    const { transcript } = bed;
+export async function bitnamiPart(fixture: Fixture): Promise<void> {
+  fixture.transcript.begin("From Bitnami's chart, and back", TEXT);
+  await pushApacheImage(fixture);
+  await Release.run(fixture, ['my', 'theirs'], 3, async (release) => {
+    const { transcript } = fixture;
     await transcript.step('B01', "Apache's servers", async (step) => {
       await release.helm(step, `install my ${FIXTURE}/chart --set reference=${REGISTRY}/apache:1`);
       await runs(step, release, 'Apache');
@@ -70,9 +70,9 @@ async function runs(step: Step, release: Release, server: 'Apache' | 'Zabra'): P
   }
 }
 
-async function pushApacheImage(bed: Bed): Promise<void> {
-  await bed.said(
-    `mkdir ${bed.lab}/apache && cd ${bed.lab}/apache &&
+async function pushApacheImage(fixture: Fixture): Promise<void> {
+  await fixture.said(
+    `mkdir ${fixture.lab}/apache && cd ${fixture.lab}/apache &&
     cp ${FIXTURE}/apache/* . && cp -r ${CACHE}/apache-3.9.5/lib jars &&
     jlink --add-modules ${MODULES} --no-header-files --no-man-pages --output java &&
     podman build --quiet --network none --tag apache . &&

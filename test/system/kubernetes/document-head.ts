@@ -3,23 +3,27 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../integration/process/server-process.ts';
-import type { Bed } from './bed.ts';
+import type { Fixture } from './fixture.ts';
 
-async function firstLine(bed: Bed, command: string): Promise<string> {
-  return (await bed.said(command)).trim().split('\n')[0] ?? '';
+async function firstLine(fixture: Fixture, command: string): Promise<string> {
+  return (await fixture.said(command)).trim().split('\n')[0] ?? '';
 }
 
-export async function documentHead(bed: Bed, passed: number, failed: number): Promise<string> {
+export async function documentHead(
+  fixture: Fixture,
+  passed: number,
+  failed: number,
+): Promise<string> {
   const { version } = JSON.parse(
     readFileSync(join(ROOT, 'packages/server/package.json'), 'utf8'),
   ) as { version: string };
-  const commit = await firstLine(bed, `git -C '${ROOT}' rev-parse --short=12 HEAD`);
+  const commit = await firstLine(fixture, `git -C '${ROOT}' rev-parse --short=12 HEAD`);
   const node = 'kubectl get nodes -o jsonpath="{.items[0].status.nodeInfo';
-  const kubelet = await firstLine(bed, `${node}.kubeletVersion}"`);
-  const runtime = await firstLine(bed, `${node}.containerRuntimeVersion}"`);
-  const system = await firstLine(bed, `${node}.osImage}"`);
-  const kernel = (await firstLine(bed, `${node}.kernelVersion}"`)).replace(/-.*/, '');
-  const etcd = await firstLine(bed, 'etcd --version');
+  const kubelet = await firstLine(fixture, `${node}.kubeletVersion}"`);
+  const runtime = await firstLine(fixture, `${node}.containerRuntimeVersion}"`);
+  const system = await firstLine(fixture, `${node}.osImage}"`);
+  const kernel = (await firstLine(fixture, `${node}.kernelVersion}"`)).replace(/-.*/, '');
+  const etcd = await firstLine(fixture, 'etcd --version');
   const date = new Date().toISOString().replace('T', ' ').slice(0, 16);
   return `# The tutorial, run on Kubernetes
 

@@ -10,7 +10,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
-import { Bed } from './bed.ts';
+import { Fixture } from './fixture.ts';
 import { bitnamiPart } from './bitnami-part.ts';
 import { documentHead } from './document-head.ts';
 import { memoryPart } from './memory-part.ts';
@@ -19,7 +19,7 @@ import { scalingPart } from './scaling-part.ts';
 import { tutorialPart } from './tutorial-part.ts';
 import { upstreamPart } from './upstream-part.ts';
 
-const PARTS: Readonly<Record<string, (bed: Bed) => Promise<void>>> = {
+const PARTS: Readonly<Record<string, (fixture: Fixture) => Promise<void>>> = {
   tutorial: tutorialPart,
   upstream: upstreamPart,
   production: productionPart,
@@ -29,14 +29,14 @@ const PARTS: Readonly<Record<string, (bed: Bed) => Promise<void>>> = {
 };
 
 const [, , lab = '', ...asked] = process.argv;
-const bed = new Bed(lab);
-const { transcript } = bed;
+const fixture = new Fixture(lab);
+const { transcript } = fixture;
 let broken = 0;
 for (const name of asked.length > 0 ? asked : Object.keys(PARTS)) {
   try {
     const part = PARTS[name];
     if (part === undefined) throw new Error(`There is no part "${name}"`);
-    await part(bed);
+    await part(fixture);
   } catch (error) {
     broken++;
     console.log(`not ok ${name} ended: ${String(error)}`);
@@ -45,7 +45,7 @@ for (const name of asked.length > 0 ? asked : Object.keys(PARTS)) {
   }
 }
 const failed = Math.max(transcript.failed, broken);
-const head = await documentHead(bed, transcript.passed, failed);
+const head = await documentHead(fixture, transcript.passed, failed);
 writeFileSync(join(lab, 'transcript.md'), `${head}\n${transcript.document()}`);
 console.log(`${transcript.passed} passed, ${failed} failed`);
 process.exitCode = failed === 0 && transcript.passed > 0 ? 0 : 1;

@@ -1,6 +1,6 @@
 /** The chart at its memory limit: a tree that grows to it, a higher limit, and one too low. */
 
-import { type Bed, REGISTRY } from './bed.ts';
+import { type Fixture, REGISTRY } from './fixture.ts';
 import { containerOf } from './pods.ts';
 import { CHART, Release, SECONDS_MAX } from './release.ts';
 import type { Step } from './transcript.ts';
@@ -21,12 +21,12 @@ await zk.close();
 const limit = (size: string): string =>
   `resources.requests.memory=${size},resources.limits.memory=${size}`;
 
-export async function memoryPart(bed: Bed): Promise<void> {
-  bed.transcript.begin('The chart at its memory limit', TEXT);
-  await Release.run(bed, ['my', 'memory'], 3, async (release) => {
+export async function memoryPart(fixture: Fixture): Promise<void> {
+  fixture.transcript.begin('The chart at its memory limit', TEXT);
+  await Release.run(fixture, ['my', 'memory'], 3, async (release) => {
     const { pods, set } = release;
     const restarts = () => [...pods.now.values()].map((pod) => containerOf(pod)?.restartCount);
-    await bed.transcript.step('M01', 'a tree grows to the limit', async (step) => {
+    await fixture.transcript.step('M01', 'a tree grows to the limit', async (step) => {
       await release.helm(
         step,
         `install my ${CHART} --set image.registry=${REGISTRY},${limit('320Mi')}`,
@@ -34,21 +34,21 @@ export async function memoryPart(bed: Bed): Promise<void> {
       await release.rolledOut(step, 3);
       await release.beginLoad(2181);
       const address = `${pods.get(`${set}-0`).status.podIP}:2181`;
-      const said = await bed.said(
+      const said = await fixture.said(
         `cd ${CHART} && node --input-type=module --eval "${FILL}" ${address}`,
         SECONDS_MAX,
       );
       step.same('growth is refused', said, 'OPERATIONTIMEOUT\n');
       step.same('no pod was killed', restarts(), [0, 0, 0]);
     });
-    await bed.transcript.step('M02', 'a higher limit rolls out', async (step) => {
+    await fixture.transcript.step('M02', 'a higher limit rolls out', async (step) => {
       await release.upgrade(step, limit('512Mi'));
       await release.rolledOut(step, 3);
       step.same('no pod was killed', restarts(), [0, 0, 0]);
       await writes(step, release, '/raised');
       await release.endLoad(step);
     });
-    await bed.transcript.step('M03', 'K5: all pods are killed, and recover', async (step) => {
+    await fixture.transcript.step('M03', 'K5: all pods are killed, and recover', async (step) => {
       const replace = 'delete pod -l app.kubernetes.io/component=zookeeper';
       await release.upgrade(step, limit('128Mi'));
       await release.kubectl(step, replace);

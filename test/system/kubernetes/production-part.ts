@@ -5,7 +5,7 @@
 
 import { readFileSync } from 'node:fs';
 import { GOLDEN } from '../../local/manifests/renderings.ts';
-import { ADDRESS, type Bed, forThisCluster } from './bed.ts';
+import { ADDRESS, type Fixture, forThisCluster } from './fixture.ts';
 import { Load } from './load.ts';
 import { containerOf, Pods } from './pods.ts';
 import { beforeRoll, followRoll, ROLL_SECONDS_MAX } from './roll.ts';
@@ -17,24 +17,24 @@ const THREE = ['zk-0', 'zk-1', 'zk-2'] as const;
 const SERVERS = THREE.map((name) => `${name}.${DOMAIN}:2181`).join(',');
 const VOLUMES = 5;
 
-export async function productionPart(bed: Bed): Promise<void> {
-  bed.transcript.begin('The manifests for production', TEXT);
-  await bed.makeVolumes('production', VOLUMES);
-  const pods = new Pods(bed.shell, 'app=zk');
+export async function productionPart(fixture: Fixture): Promise<void> {
+  fixture.transcript.begin('The manifests for production', TEXT);
+  await fixture.makeVolumes('production', VOLUMES);
+  const pods = new Pods(fixture.shell, 'app=zk');
   try {
-    await apply(bed, pods);
-    await hardened(bed);
-    await underLoad(bed, pods);
-    await cleanUp(bed, pods);
+    await apply(fixture, pods);
+    await hardened(fixture);
+    await underLoad(fixture, pods);
+    await cleanUp(fixture, pods);
   } finally {
     await pods.close();
   }
-  await bed.removeVolumes();
+  await fixture.removeVolumes();
 }
 
-async function apply(bed: Bed, pods: Pods): Promise<void> {
-  bed.write(FILE, forThisCluster(readFileSync(`${GOLDEN}/production.yaml`, 'utf8')));
-  await bed.transcript.step('P01', 'make the objects', async (step) => {
+async function apply(fixture: Fixture, pods: Pods): Promise<void> {
+  fixture.write(FILE, forThisCluster(readFileSync(`${GOLDEN}/production.yaml`, 'utf8')));
+  await fixture.transcript.step('P01', 'make the objects', async (step) => {
     const secret = await step.command(
       'kubectl create secret generic zk-admin --from-literal=password="$(openssl rand -hex 16)"',
     );
@@ -42,7 +42,7 @@ async function apply(bed: Bed, pods: Pods): Promise<void> {
     const { stdout } = await step.command(`kubectl apply -f ${FILE}`);
     step.matches('the set is created', stdout, /^statefulset\.apps\/zk created$/m);
   });
-  await bed.transcript.step('P02', 'three pods come up at once', async (step) => {
+  await fixture.transcript.step('P02', 'three pods come up at once', async (step) => {
     const beganMs = performance.now();
     const { stdout } = await step.command('kubectl rollout status sts/zk', { secondsMax: 180 });
     step.matches(
@@ -58,8 +58,8 @@ async function apply(bed: Bed, pods: Pods): Promise<void> {
   });
 }
 
-async function hardened(bed: Bed): Promise<void> {
-  await bed.transcript.step('P03', 'it serves, and may write nowhere else', async (step) => {
+async function hardened(fixture: Fixture): Promise<void> {
+  await fixture.transcript.step('P03', 'it serves, and may write nowhere else', async (step) => {
     const made = await step.command(
       `kubectl exec zk-0 -- zkCli.sh -server zk-0.zk-hs:2181,zk-1.zk-hs:2181 create /hello world`,
     );
@@ -73,24 +73,28 @@ async function hardened(bed: Bed): Promise<void> {
   });
 }
 
-async function underLoad(bed: Bed, pods: Pods): Promise<void> {
-  const load = await Load.begin(bed.lab, ADDRESS, SERVERS);
+async function underLoad(fixture: Fixture, pods: Pods): Promise<void> {
+  const load = await Load.begin(fixture.lab, ADDRESS, SERVERS);
   try {
-    await bed.transcript.step('P04', 'an update, under load', async (step) => {
+    await fixture.transcript.step('P04', 'an update, under load', async (step) => {
       const begun = await beforeRoll(pods, load);
       const { stdout } = await step.command('kubectl rollout restart sts/zk');
       step.same('it says so', stdout, 'statefulset.apps/zk restarted\n');
       await followRoll(step, pods, load, begun, THREE.toReversed());
     });
-    await grow(bed, pods);
-    await shrink(bed, pods);
-    await bed.transcript.step('P07', 'what was written and held from P04 to P06', async (step) => {
-      const { acknowledged, readBack, connections } = await load.end();
-      step.holds(`${acknowledged} writes were acknowledged`, acknowledged > 100);
-      step.same('all of them are read back with what was written', readBack, acknowledged);
-      step.holds('both sessions of 10 s lived, and so did the ephemeral', true);
-      step.holds(`they had ${connections} connections in all`, connections >= 2);
-    });
+    await grow(fixture, pods);
+    await shrink(fixture, pods);
+    await fixture.transcript.step(
+      'P07',
+      'what was written and held from P04 to P06',
+      async (step) => {
+        const { acknowledged, readBack, connections } = await load.end();
+        step.holds(`${acknowledged} writes were acknowledged`, acknowledged > 100);
+        step.same('all of them are read back with what was written', readBack, acknowledged);
+        step.holds('both sessions of 10 s lived, and so did the ephemeral', true);
+        step.holds(`they had ${connections} connections in all`, connections >= 2);
+      },
+    );
   } finally {
     load.abandon();
   }
@@ -103,8 +107,8 @@ async function members(step: Step, wanted: readonly number[]): Promise<void> {
   step.same(`members are ${wanted.join(', ')}`, found, wanted);
 }
 
-async function grow(bed: Bed, pods: Pods): Promise<void> {
-  await bed.transcript.step('P05', 'first the pods, then the votes', async (step) => {
+async function grow(fixture: Fixture, pods: Pods): Promise<void> {
+  await fixture.transcript.step('P05', 'first the pods, then the votes', async (step) => {
     await step.command('kubectl scale sts/zk --replicas=5');
     await step.command('kubectl rollout status sts/zk', { secondsMax: ROLL_SECONDS_MAX });
     await pods.untilReady(5, 120);
@@ -120,8 +124,8 @@ async function grow(bed: Bed, pods: Pods): Promise<void> {
   });
 }
 
-async function shrink(bed: Bed, pods: Pods): Promise<void> {
-  await bed.transcript.step('P06', 'first the votes, then the pods', async (step) => {
+async function shrink(fixture: Fixture, pods: Pods): Promise<void> {
+  await fixture.transcript.step('P06', 'first the votes, then the pods', async (step) => {
     const { output } = await step.command('kubectl exec zk-0 -- zabra k8s leave --replicas=3', {
       secondsMax: 180,
     });
@@ -138,8 +142,8 @@ async function shrink(bed: Bed, pods: Pods): Promise<void> {
   });
 }
 
-async function cleanUp(bed: Bed, pods: Pods): Promise<void> {
-  await bed.transcript.step('P08', 'clean up', async (step) => {
+async function cleanUp(fixture: Fixture, pods: Pods): Promise<void> {
+  await fixture.transcript.step('P08', 'clean up', async (step) => {
     await step.command(`kubectl delete -f ${FILE}`);
     await pods.until('no pods', 120, () => pods.now.size === 0);
     await step.command('kubectl delete pvc -l app=zk');

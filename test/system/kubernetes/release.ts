@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { ROOT } from '../../integration/process/server-process.ts';
-import { ADDRESS, type Bed } from './bed.ts';
+import { ADDRESS, type Fixture } from './fixture.ts';
 import type { Ran } from './commands.ts';
 import { Load } from './load.ts';
 import { Pods } from './pods.ts';
@@ -12,7 +12,7 @@ export const CHART = join(ROOT, 'deploy/helm/zookeeper');
 export const SECONDS_MAX = 400;
 
 export class Release {
-  readonly bed: Bed;
+  readonly fixture: Fixture;
   readonly name: string;
   readonly namespace: string;
   /** Of the StatefulSet and the clients' service. */
@@ -20,34 +20,34 @@ export class Release {
   readonly pods: Pods;
   #load: Load | null = null;
 
-  private constructor(bed: Bed, name: string, namespace: string) {
-    this.bed = bed;
+  private constructor(fixture: Fixture, name: string, namespace: string) {
+    this.fixture = fixture;
     this.name = name;
     this.namespace = namespace;
     this.set = `${name}-zookeeper`;
-    this.pods = new Pods(bed.shell, 'app.kubernetes.io/component=zookeeper', namespace);
+    this.pods = new Pods(fixture.shell, 'app.kubernetes.io/component=zookeeper', namespace);
   }
 
   static async run(
-    bed: Bed,
+    fixture: Fixture,
     [name, namespace]: readonly [string, string],
     volumeCount: number,
     body: (release: Release) => Promise<void>,
   ): Promise<void> {
-    await bed.makeVolumes(namespace, volumeCount);
-    await bed.said(`kubectl create namespace ${namespace}`);
-    await bed.said(
+    await fixture.makeVolumes(namespace, volumeCount);
+    await fixture.said(`kubectl create namespace ${namespace}`);
+    await fixture.said(
       `kubectl label namespace ${namespace} pod-security.kubernetes.io/enforce=restricted`,
     );
-    const release = new Release(bed, name, namespace);
+    const release = new Release(fixture, name, namespace);
     try {
       await body(release);
     } finally {
       release.#load?.abandon();
       await release.pods.close();
     }
-    await bed.said(`kubectl delete namespace ${namespace}`, SECONDS_MAX);
-    await bed.removeVolumes();
+    await fixture.said(`kubectl delete namespace ${namespace}`, SECONDS_MAX);
+    await fixture.removeVolumes();
   }
 
   get service(): string {
@@ -86,7 +86,7 @@ export class Release {
   async beginLoad(port: number, security = {}): Promise<void> {
     const domain = `${this.set}-headless.${this.namespace}.svc.cluster.local`;
     const servers = [0, 1, 2].map((ordinal) => `${this.set}-${ordinal}.${domain}:${port}`);
-    this.#load = await Load.begin(this.bed.lab, ADDRESS, servers.join(','), security);
+    this.#load = await Load.begin(this.fixture.lab, ADDRESS, servers.join(','), security);
   }
 
   /** Throws if a session was lost. Returns the number of acknowledged writes. */

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { type Bed, REGISTRY } from './bed.ts';
+import { type Fixture, REGISTRY } from './fixture.ts';
 import { CHART, Release, SECONDS_MAX } from './release.ts';
 import type { Step } from './transcript.ts';
 
@@ -32,9 +32,9 @@ const { result } = await call('sign-in', { scheme: 'sasl', user: 'app', password
 console.log(JSON.stringify(await call('head', { path: '/' }, result.key)));
 `;
 
-export async function scalingPart(bed: Bed): Promise<void> {
-  bed.transcript.begin('Scaling and restoring with the chart', TEXT);
-  await Release.run(bed, ['y', 'apps'], 9, async (release) => {
+export async function scalingPart(fixture: Fixture): Promise<void> {
+  fixture.transcript.begin('Scaling and restoring with the chart', TEXT);
+  await Release.run(fixture, ['y', 'apps'], 9, async (release) => {
     const opened = new Set<string>();
     const timer = setInterval(() => tryPlainPorts(release, opened), 250);
     try {
@@ -42,7 +42,7 @@ export async function scalingPart(bed: Bed): Promise<void> {
       await scale(release);
       await scaleByHand(release);
       let written = 0;
-      await bed.transcript.step('S08', 'what clients saw', async (step) => {
+      await fixture.transcript.step('S08', 'what clients saw', async (step) => {
         written = await release.endLoad(step);
         step.same('K1: no pod opened port 2181', [...opened], []);
       });
@@ -64,15 +64,15 @@ function tryPlainPorts({ pods }: Release, opened: Set<string>): void {
 }
 
 async function install(release: Release): Promise<void> {
-  const { bed, set, namespace, service } = release;
+  const { fixture, set, namespace, service } = release;
   const names = `DNS:${service},DNS:*.${set}-headless.${namespace}.svc.cluster.local`;
   const key = '-newkey rsa:2048 -nodes -days 2';
-  await bed.said(`openssl req -x509 ${key} -subj /CN=ca -keyout ca.key -out ca.crt &&
+  await fixture.said(`openssl req -x509 ${key} -subj /CN=ca -keyout ca.key -out ca.crt &&
     openssl req -x509 ${key} -subj /CN=zk -CA ca.crt -CAkey ca.key -keyout zk.key -out zk.crt \
       -addext 'subjectAltName=${names}' -addext basicConstraints=CA:FALSE &&
     cat zk.key zk.crt >tls-combined.pem`);
-  bed.write('values.yaml', VALUES);
-  await bed.transcript.step('S01', 'K6: one server, in a release named y', async (step) => {
+  fixture.write('values.yaml', VALUES);
+  await fixture.transcript.step('S01', 'K6: one server, in a release named y', async (step) => {
     await release.kubectl(
       step,
       `create secret generic ${set}-tls --from-file=tls-combined.pem --from-file=ca.crt`,
@@ -85,17 +85,20 @@ async function install(release: Release): Promise<void> {
     const { output } = await release.exec(step, 0, list, { code: 1 });
     step.matches('K2: a client without a login is refused', output, /requires authentication/);
   });
-  await bed.transcript.step('S01a', 'the console, over TLS and with SASL', async (step) => {
+  await fixture.transcript.step('S01a', 'the console, over TLS and with SASL', async (step) => {
     const deployment = `deployment/${set}-console`;
     await release.kubectl(step, `rollout status ${deployment}`);
     const tokenOf = `kubectl -n ${namespace} logs ${deployment} | grep -o 'token=.*'`;
     const { stdout } = await step.command(`until ${tokenOf}; do sleep 1; done`);
-    bed.write('console.mjs', CONSOLE_SCRIPT.replace('TOKEN', stdout.trim().slice('token='.length)));
+    fixture.write(
+      'console.mjs',
+      CONSOLE_SCRIPT.replace('TOKEN', stdout.trim().slice('token='.length)),
+    );
     const node = 'node --input-type=module <console.mjs';
     const { output } = await release.kubectl(step, `exec -i ${deployment} -- ${node}`);
     step.matches('only a visitor with a login reads', output, /require a login[^]*"czxid"/);
   });
-  const read = (name: string): string => readFileSync(join(bed.folder, name), 'utf8');
+  const read = (name: string): string => readFileSync(join(fixture.folder, name), 'utf8');
   const tls = { ca: read('ca.crt'), cert: read('zk.crt'), key: read('zk.key') };
   await release.beginLoad(2281, { tls, sasl: { username: 'app', password: 'secret' } });
 }
@@ -111,24 +114,24 @@ async function voters(step: Step, release: Release, count: number): Promise<void
 }
 
 async function scale(release: Release): Promise<void> {
-  const { bed, pods, set } = release;
+  const { fixture, pods, set } = release;
   const first = pods.get(`${set}-0`).metadata.uid;
   const to = async (step: Step, count: number): Promise<void> => {
     await release.upgrade(step, `replicaCount=${count}`);
     await pods.untilReady(count, SECONDS_MAX);
     await voters(step, release, count);
   };
-  await bed.transcript.step('S02', 'from 1 to 3', (step) => to(step, 3));
-  await bed.transcript.step('S03', 'to 5, interrupted and repeated', async (step) => {
+  await fixture.transcript.step('S02', 'from 1 to 3', (step) => to(step, 3));
+  await fixture.transcript.step('S03', 'to 5, interrupted and repeated', async (step) => {
     const upgrade = step.watch(
       `helm -n apps upgrade y ${CHART} --reuse-values --set replicaCount=5`,
     );
     await pods.until('the new pods', SECONDS_MAX, () => pods.now.size === 5);
     await upgrade.stop();
-    await bed.said('kubectl -n apps delete pod -l app.kubernetes.io/component=scale');
+    await fixture.said('kubectl -n apps delete pod -l app.kubernetes.io/component=scale');
     await to(step, 5);
   });
-  await bed.transcript.step('S04', 'K4: back to 3', async (step) => {
+  await fixture.transcript.step('S04', 'K4: back to 3', async (step) => {
     const nameless = 'replicaCount=3,clusterDomain=other.local,scaling.timeout=5s';
     await release.upgrade(step, nameless, { code: 1 });
     step.same('a hook that finds no pod removes none', pods.now.size, 5);
@@ -142,15 +145,15 @@ async function scale(release: Release): Promise<void> {
 }
 
 async function scaleByHand(release: Release): Promise<void> {
-  const { bed, pods, set, service } = release;
-  await bed.transcript.step('S05', 'kubectl scale is noticed', async (step) => {
+  const { fixture, pods, set, service } = release;
+  await fixture.transcript.step('S05', 'kubectl scale is noticed', async (step) => {
     await release.kubectl(step, `scale sts/${set} --replicas=4`);
     await pods.untilReady(4, SECONDS_MAX);
     const { output } = await release.exec(step, 0, `zabra status ${service}:2281`, { code: 1 });
     step.matches('zabra status fails', output, /1 follower without a vote/);
     await release.helm(step, 'test y', { code: 1 });
   });
-  await bed.transcript.step('S06', 'K1, K7: join and leave by hand', async (step) => {
+  await fixture.transcript.step('S06', 'K1, K7: join and leave by hand', async (step) => {
     await release.exec(step, 3, `zabra k8s join --secure --server ${service}:2281`);
     await voters(step, release, 4);
     const leave = `zabra k8s leave --server ${service}:2281 --replicas=3 --dry-run`;
@@ -158,7 +161,7 @@ async function scaleByHand(release: Release): Promise<void> {
     const line = `kubectl scale statefulset/${set} --replicas=3 --namespace=apps\n`;
     step.holds('leave names the set and its namespace', stdout.endsWith(line), stdout);
   });
-  await bed.transcript.step('S07', 'K7: Helm 4 takes the size back', async (step) => {
+  await fixture.transcript.step('S07', 'K7: Helm 4 takes the size back', async (step) => {
     await release.upgrade(step, 'replicaCount=3');
     await pods.untilReady(3, SECONDS_MAX);
     await voters(step, release, 3);
@@ -166,22 +169,26 @@ async function scaleByHand(release: Release): Promise<void> {
 }
 
 async function restore(release: Release, written: number): Promise<void> {
-  const { bed, pods, set, service } = release;
-  await bed.transcript.step('S09', 'a backup, and a restore without any claim', async (step) => {
-    await release.kubectl(step, `create job --from=cronjob/${set}-backup now`);
-    await release.kubectl(step, 'wait --for=condition=complete --timeout=120s job/now');
-    await release.upgrade(step, 'replicaCount=0');
-    const refused = await release.upgrade(step, 'restore.backup=latest', { code: 1 });
-    step.matches('it is refused while claims exist', refused.output, /may have newer data/);
-    await pods.untilReady(0, SECONDS_MAX);
-    await release.kubectl(step, 'delete pvc -l app.kubernetes.io/component=zookeeper');
-    await release.upgrade(step, 'restore.backup=latest');
-    await release.upgrade(step, 'restore.backup=,replicaCount=3');
-    await pods.untilReady(3, SECONDS_MAX);
-    await voters(step, release, 3);
-    const { stdout } = await release.exec(step, 2, `zabra tree ls ${service}:2281/load | wc -l`);
-    step.holds(`all ${written} znodes are back`, Number(stdout) >= written, stdout);
-  });
+  const { fixture, pods, set, service } = release;
+  await fixture.transcript.step(
+    'S09',
+    'a backup, and a restore without any claim',
+    async (step) => {
+      await release.kubectl(step, `create job --from=cronjob/${set}-backup now`);
+      await release.kubectl(step, 'wait --for=condition=complete --timeout=120s job/now');
+      await release.upgrade(step, 'replicaCount=0');
+      const refused = await release.upgrade(step, 'restore.backup=latest', { code: 1 });
+      step.matches('it is refused while claims exist', refused.output, /may have newer data/);
+      await pods.untilReady(0, SECONDS_MAX);
+      await release.kubectl(step, 'delete pvc -l app.kubernetes.io/component=zookeeper');
+      await release.upgrade(step, 'restore.backup=latest');
+      await release.upgrade(step, 'restore.backup=,replicaCount=3');
+      await pods.untilReady(3, SECONDS_MAX);
+      await voters(step, release, 3);
+      const { stdout } = await release.exec(step, 2, `zabra tree ls ${service}:2281/load | wc -l`);
+      step.holds(`all ${written} znodes are back`, Number(stdout) >= written, stdout);
+    },
+  );
 }
 
 const TEXT = `TLS only, and SASL for clients and between members. A writer and a session with

@@ -4,7 +4,7 @@ import { Resolver } from 'node:dns/promises';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../integration/process/server-process.ts';
-import { ADDRESS, forThisCluster, MANIFEST } from './bed.ts';
+import { ADDRESS, forThisCluster, MANIFEST } from './fixture.ts';
 import { NAMES, type Tutorial } from './tutorial.ts';
 
 const DOMAIN = 'zk-hs.default.svc.cluster.local';
@@ -25,22 +25,22 @@ export async function begin(tutorial: Tutorial): Promise<void> {
 }
 
 async function apply(tutorial: Tutorial): Promise<void> {
-  const { bed } = tutorial;
+  const { fixture } = tutorial;
   const from = tutorial.pods.changes.length;
-  bed.write(MANIFEST, forThisCluster(readFileSync(join(ROOT, MANIFEST), 'utf8')));
-  await bed.transcript.step('T01', 'make the objects', async (step) => {
+  fixture.write(MANIFEST, forThisCluster(readFileSync(join(ROOT, MANIFEST), 'utf8')));
+  await fixture.transcript.step('T01', 'make the objects', async (step) => {
     const { stdout } = await tutorial.command(step, `kubectl apply -f ${MANIFEST}`);
     const wanted = ['service/zk-hs', 'service/zk-cs', 'poddisruptionbudget.policy/zk-pdb'];
     const lines = [...wanted, 'statefulset.apps/zk'].map((name) => `${name} created\n`);
     step.same('four objects are created', stdout, lines.join(''));
   });
-  await bed.transcript.step('T02', 'watch the pods come up', async (step) => {
+  await fixture.transcript.step('T02', 'watch the pods come up', async (step) => {
     await tutorial.watchStart(step, from);
   });
 }
 
 async function identities(tutorial: Tutorial): Promise<void> {
-  const { transcript } = tutorial.bed;
+  const { transcript } = tutorial.fixture;
   await transcript.step('T03', 'the host names', async (step) => {
     const { stdout } = await tutorial.command(step, `${EACH} kubectl exec zk-$i -- hostname; done`);
     step.same('they are the names of the pods', stdout, 'zk-0\nzk-1\nzk-2\n');
@@ -88,7 +88,7 @@ async function identities(tutorial: Tutorial): Promise<void> {
 }
 
 async function value(tutorial: Tutorial): Promise<void> {
-  const { transcript } = tutorial.bed;
+  const { transcript } = tutorial.fixture;
   await transcript.step('T09', 'write on one server', async (step) => {
     const { stdout, stderr } = await tutorial.command(
       step,

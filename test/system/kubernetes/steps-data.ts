@@ -2,7 +2,7 @@
 
 import { TUTORIAL_FLAGS } from '#server/cli/container/pod/tutorial-flags.test-kit.js';
 import { waitFor } from '../../integration/process/wait-for.ts';
-import { MANIFEST } from './bed.ts';
+import { MANIFEST } from './fixture.ts';
 import { Container } from './containers.ts';
 import { containerOf } from './pods.ts';
 import { golden } from './steps-begin.ts';
@@ -32,19 +32,19 @@ export async function data(tutorial: Tutorial): Promise<void> {
 }
 
 async function deleteSet(tutorial: Tutorial): Promise<void> {
-  const { pods, bed } = tutorial;
+  const { pods, fixture } = tutorial;
   const from = pods.changes.length;
   const containers = NAMES.map((name) => new Container(pods.get(name)));
-  const watch = bed.shell.start(tutorial.page.command(WATCH));
+  const watch = fixture.shell.start(tutorial.page.command(WATCH));
   await pods.until('the watch of T12', 30, () => watch.stdout !== '');
   let endings: Promise<number>[] = [];
-  await bed.transcript.step('T11', 'delete the set', async (step) => {
+  await fixture.transcript.step('T11', 'delete the set', async (step) => {
     const beganMs = performance.now();
     endings = containers.map((container) => container.endedAfterMs(beganMs, 60));
     const { stdout } = await tutorial.command(step, 'kubectl delete statefulset zk');
     step.same('it says so', stdout, 'statefulset.apps "zk" deleted from default namespace\n');
   });
-  await bed.transcript.step('T12', 'watch the pods go (begun before T11)', async (step) => {
+  await fixture.transcript.step('T12', 'watch the pods go (begun before T11)', async (step) => {
     const took = await Promise.all(endings);
     await pods.until('no pods', 120, () => pods.now.size === 0);
     await watch.stop();
@@ -71,9 +71,9 @@ export function exitedWith143(tutorial: Tutorial, step: Step, name: string, from
 }
 
 async function makeAgain(tutorial: Tutorial): Promise<void> {
-  const { bed } = tutorial;
+  const { fixture } = tutorial;
   const from = tutorial.pods.changes.length;
-  await bed.transcript.step('T13', 'make the set again', async (step) => {
+  await fixture.transcript.step('T13', 'make the set again', async (step) => {
     const { stdout } = await tutorial.command(step, `kubectl apply -f ${MANIFEST}`);
     const left = ['service/zk-hs', 'service/zk-cs', 'poddisruptionbudget.policy/zk-pdb'];
     const lines = [...left.map((name) => `${name} unchanged\n`), 'statefulset.apps/zk created\n'];
@@ -81,16 +81,16 @@ async function makeAgain(tutorial: Tutorial): Promise<void> {
     const said = stdout.replace('zk-pdb configured', 'zk-pdb unchanged');
     step.same('three are unchanged, one is created', said, lines.join(''));
   });
-  await bed.transcript.step('T14', 'watch the pods come up', async (step) => {
+  await fixture.transcript.step('T14', 'watch the pods come up', async (step) => {
     await tutorial.watchStart(step, from);
   });
-  await bed.transcript.step('T15', 'the value is still there', async (step) => {
+  await fixture.transcript.step('T15', 'the value is still there', async (step) => {
     await tutorial.sameHello(step, 'kubectl exec zk-2 -- zkCli.sh get /hello');
   });
 }
 
 async function volumes(tutorial: Tutorial): Promise<void> {
-  const { transcript } = tutorial.bed;
+  const { transcript } = tutorial.fixture;
   await transcript.step('T16', 'the claims', async (step) => {
     const { stdout } = await tutorial.command(step, 'kubectl get pvc -l app=zk');
     const rows = stdout.trimEnd().split('\n').slice(1);
@@ -120,7 +120,7 @@ async function volumes(tutorial: Tutorial): Promise<void> {
 }
 
 async function settings(tutorial: Tutorial): Promise<void> {
-  const { transcript } = tutorial.bed;
+  const { transcript } = tutorial.fixture;
   await transcript.step('T18', 'the flags', async (step) => {
     const command = 'kubectl get sts zk -o yaml';
     const { stdout } = await tutorial.command(step, command);
@@ -148,12 +148,12 @@ async function settings(tutorial: Tutorial): Promise<void> {
 }
 
 /** Until the server has written so many lines since it began to serve. */
-async function atRest({ bed }: Tutorial): Promise<void> {
+async function atRest({ fixture }: Tutorial): Promise<void> {
   await waitFor(
     'a server at rest',
     120_000,
     async () => {
-      const log = await bed.said('kubectl logs zk-0');
+      const log = await fixture.said('kubectl logs zk-0');
       const since = log.slice(log.lastIndexOf('Serving clients in epoch'));
       return since.split('\n').length > LINES_AT_REST;
     },
@@ -162,7 +162,7 @@ async function atRest({ bed }: Tutorial): Promise<void> {
 }
 
 async function users(tutorial: Tutorial): Promise<void> {
-  const { transcript } = tutorial.bed;
+  const { transcript } = tutorial.fixture;
   await transcript.step('T21', 'the processes', async (step) => {
     const { stdout } = await tutorial.command(step, 'kubectl exec zk-0 -- ps -elf');
     const head = /^F S UID +PID +PPID +C PRI +NI ADDR SZ WCHAN +STIME TTY +TIME CMD\n/;

@@ -1,6 +1,6 @@
 /** T31 to T44: nodes are drained and come back, the budget holds, and everything is cleaned up. */
 
-import { MANIFEST } from './bed.ts';
+import { MANIFEST } from './fixture.ts';
 import { shownState } from './pods.ts';
 import type { Step } from './transcript.ts';
 import { NAMES, type Tutorial } from './tutorial.ts';
@@ -42,7 +42,7 @@ export async function nodes(tutorial: Tutorial): Promise<void> {
 }
 
 async function look(tutorial: Tutorial): Promise<void> {
-  const { transcript } = tutorial.bed;
+  const { transcript } = tutorial.fixture;
   await transcript.step('T31', 'the nodes of the pods', async (step) => {
     const { stdout } = await tutorial.command(step, NODES_OF_PODS);
     onThreeNodes(tutorial, step);
@@ -82,8 +82,8 @@ function drained(step: Step, output: string, node: string, pod: string, word = '
 }
 
 async function drainTwo(tutorial: Tutorial): Promise<void> {
-  const { bed, pods } = tutorial;
-  await bed.transcript.step('T35', 'drain the node of zk-0', async (step) => {
+  const { fixture, pods } = tutorial;
+  await fixture.transcript.step('T35', 'drain the node of zk-0', async (step) => {
     const before = pods.get('zk-0');
     const { output } = await tutorial.command(step, drainOf('zk-0'), { secondsMax: 120 });
     drained(step, output, before.spec.nodeName ?? '', 'zk-0');
@@ -95,7 +95,7 @@ async function drainTwo(tutorial: Tutorial): Promise<void> {
     const isOther = podIP !== before.status.podIP;
     step.holds('it has another address', isOther, `${podIP}`);
   });
-  await bed.transcript.step('T36', 'drain the node of zk-1', async (step) => {
+  await fixture.transcript.step('T36', 'drain the node of zk-1', async (step) => {
     const before = pods.get('zk-1');
     const { output } = await step.command(drainOf('zk-1'), { secondsMax: 120 });
     drained(step, output, before.spec.nodeName ?? '', 'zk-1');
@@ -104,7 +104,7 @@ async function drainTwo(tutorial: Tutorial): Promise<void> {
     });
     step.same('zk-1 waits for a node', shownState(pods.get('zk-1')), '0/1 Pending');
   });
-  await bed.transcript.step('T37', 'zk-1 stays Pending', async (step) => {
+  await fixture.transcript.step('T37', 'zk-1 stays Pending', async (step) => {
     const isPending = () => pods.readyCount === 2;
     const shown = await tutorial.watch(step, 'two ready pods', 60, isPending);
     step.matches('it is shown so', shown, /^zk-1 +0\/1 +Pending +0 /m);
@@ -117,8 +117,8 @@ async function drainTwo(tutorial: Tutorial): Promise<void> {
 }
 
 async function drainThird(tutorial: Tutorial, third: string): Promise<void> {
-  const { bed, pods } = tutorial;
-  await bed.transcript.step('T38', 'drain the node of zk-2, in vain', async (step) => {
+  const { fixture, pods } = tutorial;
+  await fixture.transcript.step('T38', 'drain the node of zk-2, in vain', async (step) => {
     const command = tutorial.page.command(drainOf('zk-2'));
     const drain = step.watch(command);
     await pods.until('three refusals', 60, () => drain.output.split(REFUSAL).length > 3);
@@ -131,7 +131,7 @@ async function drainThird(tutorial: Tutorial, third: string): Promise<void> {
     const { stdout } = await step.command('kubectl get nodes');
     step.matches('its node stays cordoned', stdout, disabled(third));
   });
-  await bed.transcript.step('T39', 'two of three serve', async (step) => {
+  await fixture.transcript.step('T39', 'two of three serve', async (step) => {
     await tutorial.sameHello(step, 'kubectl exec zk-0 -- zkCli.sh get /hello');
   });
 }
@@ -146,24 +146,24 @@ async function comeBack(
   second: string,
   third: string,
 ): Promise<void> {
-  const { bed, pods, page } = tutorial;
+  const { fixture, pods, page } = tutorial;
   const uncordon = 'kubectl uncordon <node>';
-  await bed.transcript.step('T40', 'the first node takes pods again', async (step) => {
+  await fixture.transcript.step('T40', 'the first node takes pods again', async (step) => {
     const { stdout } = await step.command(page.command(uncordon, first));
     step.same('it says so', stdout, `node/${first} uncordoned\n`);
   });
-  await bed.transcript.step('T41', 'zk-1 comes back', async (step) => {
+  await fixture.transcript.step('T41', 'zk-1 comes back', async (step) => {
     const ready = () => pods.readyCount === 3;
     await tutorial.watch(step, 'three ready pods', 180, ready);
     step.same('on that node', nodeOf(tutorial, 'zk-1'), first);
     tutorial.restarts(step, [0, 0, 0]);
     await tutorial.sameConfigurations(step);
   });
-  await bed.transcript.step('T42', 'drain the node of zk-2', async (step) => {
+  await fixture.transcript.step('T42', 'drain the node of zk-2', async (step) => {
     const { output } = await tutorial.command(step, drainOf('zk-2'), { secondsMax: 120 });
     drained(step, output, third, 'zk-2', 'already cordoned');
   });
-  await bed.transcript.step('T43', 'the second node takes pods again', async (step) => {
+  await fixture.transcript.step('T43', 'the second node takes pods again', async (step) => {
     const { stdout } = await step.command(page.command(uncordon, second));
     step.same('it says so', stdout, `node/${second} uncordoned\n`);
     await pods.untilReady(3, 180);
@@ -173,10 +173,10 @@ async function comeBack(
 }
 
 export async function cleanUp(tutorial: Tutorial): Promise<void> {
-  const { bed, pods, page } = tutorial;
-  await bed.transcript.step('T44', 'clean up', async (step) => {
+  const { fixture, pods, page } = tutorial;
+  await fixture.transcript.step('T44', 'clean up', async (step) => {
     const nodesCordoned = 'kubectl get nodes --field-selector spec.unschedulable=true';
-    const cordoned = await bed.said(`${nodesCordoned} -o jsonpath='{.items[*].metadata.name}'`);
+    const cordoned = await fixture.said(`${nodesCordoned} -o jsonpath='{.items[*].metadata.name}'`);
     for (const node of cordoned.split(' ').filter((name) => name !== '')) {
       const { stdout } = await step.command(page.command('kubectl uncordon <node>', node));
       step.same(`${node} takes pods again`, stdout, `node/${node} uncordoned\n`);

@@ -19,7 +19,7 @@ export async function update(tutorial: Tutorial, load: Load): Promise<void> {
 }
 
 async function patch(tutorial: Tutorial, load: Load): Promise<void> {
-  const { transcript } = tutorial.bed;
+  const { transcript } = tutorial.fixture;
   const begun = await beforeRoll(tutorial.pods, load);
   await transcript.step('T23', 'ask for less processor time', async (step) => {
     const { stdout } = await tutorial.command(step, PATCH);
@@ -38,7 +38,7 @@ async function patch(tutorial: Tutorial, load: Load): Promise<void> {
 }
 
 async function undo(tutorial: Tutorial, load: Load): Promise<void> {
-  const { transcript } = tutorial.bed;
+  const { transcript } = tutorial.fixture;
   await transcript.step('T26', 'back to what was before', async (step) => {
     const begun: RollBegin = await beforeRoll(tutorial.pods, load);
     const { stdout } = await tutorial.command(step, 'kubectl rollout undo sts/zk');
@@ -53,8 +53,8 @@ async function undo(tutorial: Tutorial, load: Load): Promise<void> {
 }
 
 async function endProcess(tutorial: Tutorial): Promise<void> {
-  const { bed, pods } = tutorial;
-  await bed.transcript.step('T28', 'end the server', async (step) => {
+  const { fixture, pods } = tutorial;
+  await fixture.transcript.step('T28', 'end the server', async (step) => {
     const from = pods.changes.length;
     const fewest = () => Math.min(...pods.changes.slice(from).map(({ readyCount }) => readyCount));
     const command = 'kubectl get pod -w -l app=zk';
@@ -78,8 +78,8 @@ async function endProcess(tutorial: Tutorial): Promise<void> {
 }
 
 async function takeProbe(tutorial: Tutorial): Promise<void> {
-  const { bed, pods } = tutorial;
-  await bed.transcript.step('T29', 'take its probe away', async (step) => {
+  const { fixture, pods } = tutorial;
+  await fixture.transcript.step('T29', 'take its probe away', async (step) => {
     const beganMs = performance.now();
     await tutorial.command(step, `kubectl exec zk-0 -- rm ${PROBE_FILE}`);
     let restartedMs = 0;
@@ -103,7 +103,7 @@ async function takeProbe(tutorial: Tutorial): Promise<void> {
     const back = await step.command(`kubectl exec zk-0 -- ls ${PROBE_FILE}`);
     step.same('the file is back', back.stdout, `${PROBE_FILE}\n`);
   });
-  await bed.transcript.step('T30', 'the two probes', async (step) => {
+  await fixture.transcript.step('T30', 'the two probes', async (step) => {
     const probe = (name: string): string => {
       return `kubectl get sts zk -o jsonpath='{.spec.template.spec.containers[0].${name}}'`;
     };

@@ -1,6 +1,6 @@
 /** The tutorial, T01 to T44, with a load from T23 to T43. */
 
-import { ADDRESS, type Bed } from './bed.ts';
+import { ADDRESS, type Fixture } from './fixture.ts';
 import { Load } from './load.ts';
 import { begin } from './steps-begin.ts';
 import { data } from './steps-data.ts';
@@ -10,10 +10,10 @@ import { NAMES, Tutorial } from './tutorial.ts';
 
 const SERVERS = NAMES.map((name) => `${name}.zk-hs.default.svc.cluster.local:2181`).join(',');
 
-export async function tutorialPart(bed: Bed): Promise<void> {
-  bed.transcript.begin('The tutorial', TEXT);
-  await bed.makeVolumes('tutorial', 3);
-  const tutorial = new Tutorial(bed);
+export async function tutorialPart(fixture: Fixture): Promise<void> {
+  fixture.transcript.begin('The tutorial', TEXT);
+  await fixture.makeVolumes('tutorial', 3);
+  const tutorial = new Tutorial(fixture);
   try {
     await begin(tutorial);
     await data(tutorial);
@@ -22,11 +22,11 @@ export async function tutorialPart(bed: Bed): Promise<void> {
   } finally {
     await tutorial.close();
   }
-  await bed.removeVolumes();
+  await fixture.removeVolumes();
 }
 
 async function underLoad(tutorial: Tutorial): Promise<void> {
-  const { transcript, lab } = tutorial.bed;
+  const { transcript, lab } = tutorial.fixture;
   const load = await Load.begin(lab, ADDRESS, SERVERS);
   tutorial.load = load;
   await update(tutorial, load);

@@ -3,7 +3,7 @@
  * they run exactly as written.
  */
 
-import type { Bed } from './bed.ts';
+import type { Fixture } from './fixture.ts';
 import type { Ran } from './commands.ts';
 import { FirstAnswers } from './first-answers.ts';
 import type { Load } from './load.ts';
@@ -18,7 +18,7 @@ const START_SECONDS_MAX = 180;
 const FIRST_ANSWER_MS_MAX = 3000;
 
 export class Tutorial {
-  readonly bed: Bed;
+  readonly fixture: Fixture;
   readonly page = new Page();
   readonly pods: Pods;
   readonly answers: FirstAnswers;
@@ -26,10 +26,10 @@ export class Tutorial {
   hello = '';
   load: Load | null = null;
 
-  constructor(bed: Bed) {
-    this.bed = bed;
-    this.pods = new Pods(bed.shell, 'app=zk');
-    this.answers = new FirstAnswers(bed.lab);
+  constructor(fixture: Fixture) {
+    this.fixture = fixture;
+    this.pods = new Pods(fixture.shell, 'app=zk');
+    this.answers = new FirstAnswers(fixture.lab);
     this.answers.begin();
   }
 
@@ -101,7 +101,7 @@ export class Tutorial {
   async sameConfigurations(step: Step): Promise<void> {
     const files = await Promise.all(
       NAMES.map((name) =>
-        this.bed.said(`kubectl exec ${name} -- cat /opt/zookeeper/conf/zoo.cfg | sha256sum`),
+        this.fixture.said(`kubectl exec ${name} -- cat /opt/zookeeper/conf/zoo.cfg | sha256sum`),
       ),
     );
     step.same('zoo.cfg is the same on all pods', new Set(files).size, 1);

@@ -41,9 +41,9 @@ const OWNER: Who = { ...BOB, identities: [OWNER_ID] };
 const PRIVATE = { acl: [{ perms: Perms.ALL, ...OWNER_ID }] };
 
 /** A connection of the owner, and one without any permission on the owner's znodes. */
-function watchersOf(bed: StateFixture) {
+function watchersOf(fixture: StateFixture) {
   const [owner, stranger] = [new TestWatcher(1, OWNER.identities), new TestWatcher(2)];
-  for (const watcher of [owner, stranger]) bed.state.addWatcher(watcher);
+  for (const watcher of [owner, stranger]) fixture.state.addWatcher(watcher);
   return { owner, stranger };
 }
 
@@ -65,20 +65,20 @@ test('CVE-2024-23944: a persistent watch reports nothing about a znode without R
   // With 0 every event is delivered later, from the backlog.
   for (const eventsAtOnceMax of [256, 0]) {
     for (const [opcode, body] of PERSISTENT_WATCHES) {
-      const bed = keeperFixture({ eventsAtOnceMax });
-      const { owner, stranger } = watchersOf(bed);
-      for (const watcher of [owner, stranger]) bed.read(opcode, body, ALICE, watcher);
-      bed.write(OpCode.createSession, (w) => w.int(10_000), OWNER);
-      bed.create('/private', PRIVATE, OWNER);
-      bed.create('/private/ephemeral', { ...PRIVATE, flags: 1 }, OWNER);
-      bed.create('/private/a', { ...PRIVATE, opcode: OpCode.createIfNotExists }, OWNER);
-      bed.setData('/private/a', 'x', -1, OWNER);
+      const fixture = keeperFixture({ eventsAtOnceMax });
+      const { owner, stranger } = watchersOf(fixture);
+      for (const watcher of [owner, stranger]) fixture.read(opcode, body, ALICE, watcher);
+      fixture.write(OpCode.createSession, (w) => w.int(10_000), OWNER);
+      fixture.create('/private', PRIVATE, OWNER);
+      fixture.create('/private/ephemeral', { ...PRIVATE, flags: 1 }, OWNER);
+      fixture.create('/private/a', { ...PRIVATE, opcode: OpCode.createIfNotExists }, OWNER);
+      fixture.setData('/private/a', 'x', -1, OWNER);
       const request = { path: '/private/b', data: null, flags: 0, ...PRIVATE };
-      bed.write(OpCode.multi, multiBody([{ type: OpCode.create, request }]), OWNER);
-      bed.delete('/private/b', OWNER);
-      bed.write(OpCode.closeSession, NO_BODY, OWNER);
-      bed.write(OpCode.removeRecursive, removeBody('/private'), OWNER);
-      for (const watcher of [owner, stranger]) bed.state.catchUp(watcher);
+      fixture.write(OpCode.multi, multiBody([{ type: OpCode.create, request }]), OWNER);
+      fixture.delete('/private/b', OWNER);
+      fixture.write(OpCode.closeSession, NO_BODY, OWNER);
+      fixture.write(OpCode.removeRecursive, removeBody('/private'), OWNER);
+      for (const watcher of [owner, stranger]) fixture.state.catchUp(watcher);
       assert.ok(owner.events.length >= 8);
       assert.deepEqual(stranger.events, []);
     }
@@ -88,48 +88,48 @@ test('CVE-2024-23944: a persistent watch reports nothing about a znode without R
 test('CVE-2026-59739: setWatches replays no event about a znode without READ', () => {
   const paths = ['/private'];
   for (const opcode of [OpCode.setWatches, OpCode.setWatches2]) {
-    const bed = new StateFixture();
-    const { owner, stranger } = watchersOf(bed);
-    bed.create('/private', PRIVATE, OWNER);
+    const fixture = new StateFixture();
+    const { owner, stranger } = watchersOf(fixture);
+    fixture.create('/private', PRIVATE, OWNER);
     const body = setWatchesBody(paths, paths, paths, [], []);
-    for (const watcher of [owner, stranger]) bed.read(opcode, body, ALICE, watcher);
+    for (const watcher of [owner, stranger]) fixture.read(opcode, body, ALICE, watcher);
     assert.equal(owner.events.length, 3);
     assert.deepEqual(stranger.events, []);
   }
 });
 
 test('CVE-2019-0201: getACL requires READ or ADMIN, and shows hashes only with ADMIN', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const rows = [
     [Perms.WRITE | Perms.CREATE | Perms.DELETE, 'NOAUTH'],
     [Perms.ALL & ~Perms.ADMIN, 'owner:x'],
     [Perms.ADMIN, 'owner:hash'],
   ] as const;
   for (const [perms, expected] of rows) {
-    const path = bed.create(`/${perms}`, { acl: [...PRIVATE.acl, ...worldAcl(perms)] });
-    const reply = bed.read(OpCode.getACL, pathBody(path));
+    const path = fixture.create(`/${perms}`, { acl: [...PRIVATE.acl, ...worldAcl(perms)] });
+    const reply = fixture.read(OpCode.getACL, pathBody(path));
     assert.equal(reply.err === 'OK' ? readAclVector(reader(reply))?.[0]?.id : reply.err, expected);
   }
 });
 
 test("multi and Keeper's operations reveal neither version nor data of a private znode", () => {
-  const bed = keeperFixture();
-  bed.create('/parent');
-  const path = bed.create('/parent/private', { ...PRIVATE, data: 'secret' }, OWNER);
+  const fixture = keeperFixture();
+  fixture.create('/parent');
+  const path = fixture.create('/parent/private', { ...PRIVATE, data: 'secret' }, OWNER);
   for (const type of [OpCode.check, OpCode.checkNotExists] as const) {
     const [right, wrong] = [0, 7].map((version) =>
-      bed.write(OpCode.multi, multiBody([{ type, request: { path, version } }])),
+      fixture.write(OpCode.multi, multiBody([{ type, request: { path, version } }])),
     );
     assert.deepEqual(right, wrong);
   }
-  assert.equal(bed.read(OpCode.checkNotExists, pathVersionBody(path, 0)).err, 'NOAUTH');
+  assert.equal(fixture.read(OpCode.checkNotExists, pathVersionBody(path, 0)).err, 'NOAUTH');
   for (const request of [{ withData: true }, { withStat: true }, { listType: 1 }]) {
     const body = listBody('/parent', request);
-    assert.equal(bed.read(OpCode.filteredListWithStatsAndData, body).err, 'NOAUTH');
+    assert.equal(fixture.read(OpCode.filteredListWithStatsAndData, body).err, 'NOAUTH');
   }
   const read = multiBody([{ type: OpCode.getData, request: { path, watch: false } }]);
-  assert.ok(Buffer.from(bed.read(OpCode.multiRead, read, OWNER).body).includes('secret'));
-  assert.ok(!Buffer.from(bed.read(OpCode.multiRead, read).body).includes('secret'));
+  assert.ok(Buffer.from(fixture.read(OpCode.multiRead, read, OWNER).body).includes('secret'));
+  assert.ok(!Buffer.from(fixture.read(OpCode.multiRead, read).body).includes('secret'));
 });
 
 test('CVE-2026-100252: a DIGEST-MD5 client never becomes the authorization id it asks for', () => {
@@ -153,27 +153,30 @@ test('CVE-2026-100252: a DIGEST-MD5 client never becomes the authorization id it
 });
 
 test('CVE-2026-100300: malformed quota data and paths are refused, and the log replays', () => {
-  const bed = new StateFixture({ enforceQuota: true });
-  for (const path of ['/q', '/zookeeper/quota/q']) bed.create(path);
+  const fixture = new StateFixture({ enforceQuota: true });
+  for (const path of ['/q', '/zookeeper/quota/q']) fixture.create(path);
   const manyKeys = Array.from({ length: 100 }, (_, index) => `k${index}=1`).join(';');
   const data = 'count=1,bytes=0';
   for (const name of ['zookeeper_limits', 'zookeeper_stats']) {
     const path = `/zookeeper/quota/q/${name}`;
     const texts = [null, 'count', 'count=many', '=1', `count=${'9'.repeat(30)}`, manyKeys];
     for (const text of texts) {
-      assert.equal(bed.write(OpCode.create, createBody(path, { data: text })).err, 'BADARGUMENTS');
+      assert.equal(
+        fixture.write(OpCode.create, createBody(path, { data: text })).err,
+        'BADARGUMENTS',
+      );
     }
-    bed.create(path, { data });
+    fixture.create(path, { data });
     for (const text of texts) {
-      assert.equal(bed.write(OpCode.setData, setDataBody(path, text)).err, 'BADARGUMENTS');
+      assert.equal(fixture.write(OpCode.setData, setDataBody(path, text)).err, 'BADARGUMENTS');
     }
     const ofNoPath = createBody(`/zookeeper/quota/${name}`, { data });
-    assert.equal(bed.write(OpCode.create, ofNoPath).err, 'BADARGUMENTS');
+    assert.equal(fixture.write(OpCode.create, ofNoPath).err, 'BADARGUMENTS');
   }
-  bed.create('/q/a');
+  fixture.create('/q/a');
   const restarted = new StateFixture({ enforceQuota: true });
-  for (const entry of bed.entries) restarted.apply({ entry });
-  assert.deepEqual(restarted.dump(), bed.dump());
+  for (const entry of fixture.entries) restarted.apply({ entry });
+  assert.deepEqual(restarted.dump(), fixture.dump());
 });
 
 // In quadratic time this takes half an hour for each text, so the test would never finish.

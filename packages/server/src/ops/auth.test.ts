@@ -93,28 +93,28 @@ test('without a super digest nobody becomes super', () => {
 });
 
 test('trap 39: a wrong password authenticates, and shows up as NOAUTH', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const as = (text: string): Who => {
-    const { code, add } = bed.state.authenticate('digest', bytes(text), ALICE.identities);
+    const { code, add } = fixture.state.authenticate('digest', bytes(text), ALICE.identities);
     assert.deepEqual([errorName(code), add.length], ['OK', 1], text);
     return { ...ALICE, identities: [...ALICE.identities, ...add] };
   };
-  bed.create('/n', { acl: [{ perms: 31, scheme: 'auth', id: '' }] }, as('bob:bob'));
+  fixture.create('/n', { acl: [{ perms: 31, scheme: 'auth', id: '' }] }, as('bob:bob'));
   for (const text of ['bob:wrong', 'bob:', 'bob', 'eve:bob', '']) {
-    assert.equal(bed.read(OpCode.getData, pathWatchBody('/n'), as(text)).err, 'NOAUTH', text);
-    assert.equal(bed.write(OpCode.create, createBody('/n/c'), as(text)).err, 'NOAUTH', text);
+    assert.equal(fixture.read(OpCode.getData, pathWatchBody('/n'), as(text)).err, 'NOAUTH', text);
+    assert.equal(fixture.write(OpCode.create, createBody('/n/c'), as(text)).err, 'NOAUTH', text);
   }
-  assert.equal(bed.read(OpCode.getData, pathWatchBody('/n'), as('bob:bob')).err, 'OK');
-  assert.equal(bed.write(OpCode.create, createBody('/n/c')).err, 'NOAUTH');
+  assert.equal(fixture.read(OpCode.getData, pathWatchBody('/n'), as('bob:bob')).err, 'OK');
+  assert.equal(fixture.write(OpCode.create, createBody('/n/c')).err, 'NOAUTH');
 });
 
 test('super and skipACL pass every check', () => {
-  const bed = new StateFixture({ superDigest: SUPER_DIGEST });
-  bed.create('/n', { acl: worldAcl(0) });
-  const { add } = bed.state.authenticate('digest', bytes('super:test'), []);
+  const fixture = new StateFixture({ superDigest: SUPER_DIGEST });
+  fixture.create('/n', { acl: worldAcl(0) });
+  const { add } = fixture.state.authenticate('digest', bytes('super:test'), []);
   const root: Who = { ...ALICE, identities: add };
-  assert.equal(bed.write(OpCode.create, createBody('/n/c'), root).err, 'OK');
-  assert.equal(bed.write(OpCode.create, createBody('/n/d')).err, 'NOAUTH');
+  assert.equal(fixture.write(OpCode.create, createBody('/n/c'), root).err, 'OK');
+  assert.equal(fixture.write(OpCode.create, createBody('/n/d')).err, 'NOAUTH');
   const lax = new StateFixture({ skipAcl: true });
   lax.create('/n', { acl: worldAcl(0) });
   assert.equal(lax.write(OpCode.create, createBody('/n/c')).err, 'OK');
@@ -135,15 +135,15 @@ function ipEntry(id: string): Acl {
 
 /** What becomes of an ACL: the same by create and by setACL. */
 function stored(acl: readonly Acl[], identities: readonly Id[]): string | readonly Acl[] {
-  const bed = new StateFixture();
-  bed.create('/old');
+  const fixture = new StateFixture();
+  fixture.create('/old');
   const ways: readonly [path: string, opcode: number, body: Body][] = [
     ['/new', OpCode.create, createBody('/new', { acl })],
     ['/old', OpCode.setACL, setAclBody('/old', acl)],
   ];
-  const { acls, nodes } = bed.state.database.tree;
+  const { acls, nodes } = fixture.state.database.tree;
   const [created = [], set] = ways.map(([path, opcode, body]) => {
-    const { err } = bed.write(opcode, body, { ...ALICE, identities });
+    const { err } = fixture.write(opcode, body, { ...ALICE, identities });
     return err === 'OK' ? (acls.get(nodes.aclId(nodes.find(path))) ?? []) : err;
   });
   assert.deepEqual(created, set);

@@ -38,15 +38,16 @@ function removal(w: JuteWriter): void {
 }
 
 /** Each row prepares its operation and returns it. */
-const OPERATIONS: Record<string, (bed: StateFixture) => () => unknown> = {
-  'preparing closeSession': (bed) => () => bed.prepare(OpCode.closeSession, () => {}),
-  'preparing a multi': (bed) => () => bed.prepare(OpCode.multi, checks),
-  'preparing removeRecursive': (bed) => () => bed.prepare(OpCode.removeRecursive, removal),
-  'applying closeSession': (bed) => applying(bed, OpCode.closeSession, () => {}),
-  'applying removeRecursive': (bed) => applying(bed, OpCode.removeRecursive, removal),
-  getChildren: (bed) => () => bed.read(OpCode.getChildren, list('/p')),
-  getEphemerals: (bed) => () => bed.read(OpCode.getEphemerals, (w) => w.string('/')),
-  getAllChildrenNumber: (bed) => () => bed.read(OpCode.getAllChildrenNumber, (w) => w.string('/p')),
+const OPERATIONS: Record<string, (fixture: StateFixture) => () => unknown> = {
+  'preparing closeSession': (fixture) => () => fixture.prepare(OpCode.closeSession, () => {}),
+  'preparing a multi': (fixture) => () => fixture.prepare(OpCode.multi, checks),
+  'preparing removeRecursive': (fixture) => () => fixture.prepare(OpCode.removeRecursive, removal),
+  'applying closeSession': (fixture) => applying(fixture, OpCode.closeSession, () => {}),
+  'applying removeRecursive': (fixture) => applying(fixture, OpCode.removeRecursive, removal),
+  getChildren: (fixture) => () => fixture.read(OpCode.getChildren, list('/p')),
+  getEphemerals: (fixture) => () => fixture.read(OpCode.getEphemerals, (w) => w.string('/')),
+  getAllChildrenNumber: (fixture) => () =>
+    fixture.read(OpCode.getAllChildrenNumber, (w) => w.string('/p')),
   'removing the watches of a connection': ({ state }) => {
     const watcher = new TestWatcher(1);
     state.addWatcher(watcher);
@@ -55,44 +56,48 @@ const OPERATIONS: Record<string, (bed: StateFixture) => () => unknown> = {
   },
 };
 
-function applying(bed: StateFixture, opcode: number, body: (w: JuteWriter) => void): () => unknown {
-  const prepared = bed.prepare(opcode, body, ALICE);
-  return () => bed.apply(prepared);
+function applying(
+  fixture: StateFixture,
+  opcode: number,
+  body: (w: JuteWriter) => void,
+): () => unknown {
+  const prepared = fixture.prepare(opcode, body, ALICE);
+  return () => fixture.apply(prepared);
 }
 
 describe('BulkWork', () => {
   it('does not count ordinary requests', () => {
-    const bed = new StateFixture();
-    const { bulk } = bed.state.database;
+    const fixture = new StateFixture();
+    const { bulk } = fixture.state.database;
     bulk.onLongTurn = () => assert.fail('a long turn was announced');
     bulk.beforeChanges(LONG_TURN_WORK - 1);
-    bed.create('/p', { data: new Uint8Array(500_000) });
-    assert.equal(bed.read(OpCode.getChildren, list('/')).err, 'OK');
+    fixture.create('/p', { data: new Uint8Array(500_000) });
+    assert.equal(fixture.read(OpCode.getChildren, list('/')).err, 'OK');
   });
 
-  for (const [name, run] of Object.entries<(bed: StateFixture) => unknown>({
-    'small writes': (bed) => Array.from({ length: 20 }, (_, n) => bed.create(`/p/${n}`)),
-    'one multi': (bed) => bed.prepare(OpCode.multi, checks),
+  for (const [name, run] of Object.entries<(fixture: StateFixture) => unknown>({
+    'small writes': (fixture) => Array.from({ length: 20 }, (_, n) => fixture.create(`/p/${n}`)),
+    'one multi': (fixture) => fixture.prepare(OpCode.multi, checks),
   })) {
     it(`announces a turn that the clock shows to be slow, once: ${name}`, () => {
-      const bed = new StateFixture();
-      bed.create('/p');
-      const { bulk } = bed.state.database;
+      const fixture = new StateFixture();
+      fixture.create('/p');
+      const { bulk } = fixture.state.database;
       let count = 0;
       bulk.onLongTurn = () => count++;
       bulk.isTurnSlow = () => true;
-      run(bed);
+      run(fixture);
       assert.equal(count, 1);
     });
   }
 
   for (const [name, prepare] of Object.entries(OPERATIONS)) {
     it(`announces a long turn once, before the tree changes: ${name}`, () => {
-      const bed = keeperFixture();
-      bed.create('/p');
-      for (let n = 0; n < CHILDREN; n++) bed.create(`/p/${n}`, { flags: EPHEMERAL });
-      const run = prepare(bed);
-      const { bulk, tree } = bed.state.database;
+      const fixture = keeperFixture();
+      fixture.create('/p');
+      for (let n = 0; n < CHILDREN; n++) fixture.create(`/p/${n}`, { flags: EPHEMERAL });
+      const run = prepare(fixture);
+      const { bulk, tree } = fixture.state.database;
       const counts: number[] = [];
       bulk.onTurn();
       bulk.onLongTurn = () => counts.push(tree.nodes.count);
@@ -107,26 +112,26 @@ describe('BulkWork', () => {
 
 describe('a long child list', () => {
   it('is up to date after any change, and is re-encoded only after a change', () => {
-    const bed = new StateFixture();
+    const fixture = new StateFixture();
     const prng = new Prng(26);
     const model = new Set<string>();
     const toggle = (name: string): void => {
-      if (model.delete(name)) return bed.delete(`/p/${name}`);
+      if (model.delete(name)) return fixture.delete(`/p/${name}`);
       model.add(name);
-      bed.create(`/p/${name}`);
+      fixture.create(`/p/${name}`);
     };
-    bed.create('/p');
+    fixture.create('/p');
     for (let n = 0; n < CACHED_CHILDREN_MIN + 20; n++) toggle(`c${n}`);
     for (let step = 0; step < 100; step++) {
       const changes = step === 0 ? 1 : prng.below(3);
       for (let n = 0; n < changes; n++) toggle(`c${prng.below(10)}`);
-      if (changes > 0) assert.equal(bed.state.database.tree.cacheBytes, 0);
-      const { body } = bed.read(OpCode.getChildren, list('/p'));
+      if (changes > 0) assert.equal(fixture.state.database.tree.cacheBytes, 0);
+      const { body } = fixture.read(OpCode.getChildren, list('/p'));
       const r = new JuteReader().reset(body, 0, body.length);
       const names = Array.from({ length: r.int() }, () => r.string());
       assert.deepEqual(names, [...model]);
-      assert.equal(bed.state.readCost >= model.size, changes > 0);
-      assert.ok(bed.state.database.tree.cacheBytes > body.length);
+      assert.equal(fixture.state.readCost >= model.size, changes > 0);
+      assert.ok(fixture.state.database.tree.cacheBytes > body.length);
     }
   });
 });

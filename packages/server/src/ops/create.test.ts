@@ -41,20 +41,20 @@ import type { StateOptions } from './state-options.ts';
 
 /** A tree in which every check of create can fail. */
 function bedWithTraps(options: Partial<StateOptions> = {}): StateFixture {
-  const bed = new StateFixture({ enforceQuota: true, ...options });
-  bed.create('/locked', { acl: worldAcl(1) });
-  bed.create('/eph', { flags: CreateMode.EPHEMERAL });
-  bed.create('/full');
-  bed.create('/full/child');
-  bed.create('/zookeeper/quota/full');
-  bed.create('/zookeeper/quota/full/zookeeper_limits', {
+  const fixture = new StateFixture({ enforceQuota: true, ...options });
+  fixture.create('/locked', { acl: worldAcl(1) });
+  fixture.create('/eph', { flags: CreateMode.EPHEMERAL });
+  fixture.create('/full');
+  fixture.create('/full/child');
+  fixture.create('/zookeeper/quota/full');
+  fixture.create('/zookeeper/quota/full/zookeeper_limits', {
     data: 'count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=2',
   });
-  bed.create('/zookeeper/quota/full/zookeeper_stats');
-  bed.create('/zookeeper/quota/eph');
-  bed.create('/zookeeper/quota/eph/zookeeper_limits', { data: 'countHardLimit=1' });
-  bed.create('/zookeeper/quota/eph/zookeeper_stats');
-  return bed;
+  fixture.create('/zookeeper/quota/full/zookeeper_stats');
+  fixture.create('/zookeeper/quota/eph');
+  fixture.create('/zookeeper/quota/eph/zookeeper_limits', { data: 'countHardLimit=1' });
+  fixture.create('/zookeeper/quota/eph/zookeeper_stats');
+  return fixture;
 }
 
 const CHECK_ORDER: readonly [string, ErrorName, Body, Who?][] = [
@@ -85,12 +85,12 @@ const CHECK_ORDER: readonly [string, ErrorName, Body, Who?][] = [
 ];
 
 test('create returns the error code of the first failed check', () => {
-  const bed = bedWithTraps();
+  const fixture = bedWithTraps();
   for (const opcode of [OpCode.create, OpCode.create2, OpCode.createContainer]) {
     for (const [name, expected, body, who] of CHECK_ORDER) {
-      const before = bed.dump();
-      assert.equal(bed.write(opcode, body, who).err, expected, `${name} of ${opcode}`);
-      assert.deepEqual(bed.dump(), before, `${name} changed the tree`);
+      const before = fixture.dump();
+      assert.equal(fixture.write(opcode, body, who).err, expected, `${name} of ${opcode}`);
+      assert.deepEqual(fixture.dump(), before, `${name} changed the tree`);
     }
   }
 });
@@ -104,52 +104,52 @@ const CREATES: readonly CreateOptions[] = [
 ];
 
 /** The code by which each of them refuses, when it is one. */
-function refusalOfCreates(bed: StateFixture, path: string, acl = worldAcl(31)): string {
+function refusalOfCreates(fixture: StateFixture, path: string, acl = worldAcl(31)): string {
   const codes = CREATES.map((options) => {
-    return bed.write(options.opcode ?? 0, createBody(path, { ...options, acl })).err;
+    return fixture.write(options.opcode ?? 0, createBody(path, { ...options, acl })).err;
   });
   return [...new Set(codes)].join(' or ');
 }
 
 test('trap 31: NOAUTH hides whether the znode exists, but a missing parent comes first', () => {
-  const bed = new StateFixture({ extendedTypes: true });
-  bed.create('/p');
-  bed.create('/p/c');
-  assert.equal(bed.write(OpCode.setACL, setAclBody('/p', worldAcl(1))).err, 'OK');
+  const fixture = new StateFixture({ extendedTypes: true });
+  fixture.create('/p');
+  fixture.create('/p/c');
+  assert.equal(fixture.write(OpCode.setACL, setAclBody('/p', worldAcl(1))).err, 'OK');
   const refusalOfDelete = (path: string): string =>
-    bed.write(OpCode.delete, pathVersionBody(path, -1)).err;
-  for (const refusal of [(path: string) => refusalOfCreates(bed, path), refusalOfDelete]) {
+    fixture.write(OpCode.delete, pathVersionBody(path, -1)).err;
+  for (const refusal of [(path: string) => refusalOfCreates(fixture, path), refusalOfDelete]) {
     assert.deepEqual(['/p/c', '/p/none', '/p/q/c'].map(refusal), ['NOAUTH', 'NOAUTH', 'NONODE']);
   }
 });
 
 test('trap 32: the ACL is validated before existence, a trailing slash after the parent', () => {
-  const bed = bedWithTraps({ extendedTypes: true });
-  assert.equal(refusalOfCreates(bed, 'no', []), 'BADARGUMENTS');
-  assert.equal(refusalOfCreates(bed, '/no/x', []), 'INVALIDACL');
-  assert.equal(refusalOfCreates(bed, '/full/child', []), 'INVALIDACL');
-  assert.equal(refusalOfCreates(bed, '/no/'), 'NONODE');
-  assert.equal(refusalOfCreates(bed, '/locked/'), 'NOAUTH');
-  assert.equal(refusalOfCreates(bed, '/full/'), 'BADARGUMENTS');
-  assert.equal(bed.write(OpCode.setACL, setAclBody('/no/x', [])).err, 'INVALIDACL');
-  assert.equal(bed.write(OpCode.setACL, setAclBody('/no/', [])).err, 'BADARGUMENTS');
+  const fixture = bedWithTraps({ extendedTypes: true });
+  assert.equal(refusalOfCreates(fixture, 'no', []), 'BADARGUMENTS');
+  assert.equal(refusalOfCreates(fixture, '/no/x', []), 'INVALIDACL');
+  assert.equal(refusalOfCreates(fixture, '/full/child', []), 'INVALIDACL');
+  assert.equal(refusalOfCreates(fixture, '/no/'), 'NONODE');
+  assert.equal(refusalOfCreates(fixture, '/locked/'), 'NOAUTH');
+  assert.equal(refusalOfCreates(fixture, '/full/'), 'BADARGUMENTS');
+  assert.equal(fixture.write(OpCode.setACL, setAclBody('/no/x', [])).err, 'INVALIDACL');
+  assert.equal(fixture.write(OpCode.setACL, setAclBody('/no/', [])).err, 'BADARGUMENTS');
 });
 
 test('an undecodable create is not well-formed', () => {
-  const bed = new StateFixture();
-  const request = bed.request(OpCode.create, createBody('/a'));
-  assert.equal(bed.isWellFormed(request), true);
+  const fixture = new StateFixture();
+  const request = fixture.request(OpCode.create, createBody('/a'));
+  assert.equal(fixture.isWellFormed(request), true);
   for (let end = request.start; end < request.end; end++) {
-    assert.equal(bed.isWellFormed({ ...request, end }), false, `cut at ${end}`);
+    assert.equal(fixture.isWellFormed({ ...request, end }), false, `cut at ${end}`);
   }
 });
 
 type Kind = 'persistent' | 'ephemeral' | 'container' | 'ttl' | ErrorName;
 
-function kindAfter(bed: StateFixture, opcode: number, flags: number, ttlMs: number): Kind {
-  const reply = bed.write(opcode, createBody('/n', { opcode, flags, ttlMs }));
+function kindAfter(fixture: StateFixture, opcode: number, flags: number, ttlMs: number): Kind {
+  const reply = fixture.write(opcode, createBody('/n', { opcode, flags, ttlMs }));
   if (reply.err !== 'OK') return reply.err as ErrorName;
-  const { nodes } = bed.state.database.tree;
+  const { nodes } = fixture.state.database.tree;
   const path = reader(reply).string() ?? '';
   const ref = nodes.find(path);
   const hi = nodes.ownerHi(ref);
@@ -192,17 +192,17 @@ test('the opcode and the flags together determine the znode type', () => {
   for (const [opcode, flags, ttlMs, plain, extended] of KINDS) {
     const name = `opcode ${opcode}, flags ${flags}, ttl ${ttlMs}`;
     assert.equal(kindAfter(new StateFixture(), opcode, flags, ttlMs), plain, name);
-    const bed = new StateFixture({ extendedTypes: true });
-    assert.equal(kindAfter(bed, opcode, flags, ttlMs), extended, `${name}, extended`);
+    const fixture = new StateFixture({ extendedTypes: true });
+    assert.equal(kindAfter(fixture, opcode, flags, ttlMs), extended, `${name}, extended`);
   }
 });
 
 test('trap 41: containers and TTL znodes store an ephemeralOwner, but report it as 0', () => {
-  const bed = new StateFixture({ extendedTypes: true });
+  const fixture = new StateFixture({ extendedTypes: true });
   const shown = (opcode: number, body: Body): number[] => {
-    const reply = bed.state.operations.isWrite(opcode)
-      ? bed.write(opcode, body)
-      : bed.read(opcode, body);
+    const reply = fixture.state.operations.isWrite(opcode)
+      ? fixture.write(opcode, body)
+      : fixture.read(opcode, body);
     // Wherever there is a Stat it stands at the end.
     const r = reader(reply);
     r.skip(r.remaining() - STAT_BYTES);
@@ -232,29 +232,29 @@ test('trap 41: containers and TTL znodes store an ephemeralOwner, but report it 
     const set: MultiOp = { type: OpCode.setData, request: { path, data: null, version: -1 } };
     const get: MultiOp = { type: OpCode.getData, request: { path, watch: false } };
     for (const reply of [
-      bed.write(OpCode.multi, multiBody([set])),
-      bed.read(OpCode.multiRead, multiBody([get])),
+      fixture.write(OpCode.multi, multiBody([set])),
+      fixture.read(OpCode.multiRead, multiBody([get])),
     ]) {
       const [result] = readMultiResponse(reader(reply)) ?? [];
       assert.ok(result !== undefined && 'stat' in result);
       const { ephemeralOwnerHi, ephemeralOwnerLo } = result.stat;
       assert.deepEqual([ephemeralOwnerHi, ephemeralOwnerLo], owner, `${path} in a multi`);
     }
-    const { nodes } = bed.state.database.tree;
+    const { nodes } = fixture.state.database.tree;
     const ref = nodes.find(path);
     assert.deepEqual([nodes.ownerHi(ref) >>> 0, nodes.ownerLo(ref) >>> 0], kept, path);
   }
-  assert.equal(bed.create('/c/x'), '/c/x');
-  assert.equal(bed.create('/t/x'), '/t/x');
+  assert.equal(fixture.create('/c/x'), '/c/x');
+  assert.equal(fixture.create('/t/x'), '/t/x');
 });
 
 test('trap 27: flags 4 give a persistent znode in create, and a container in a multi', () => {
   for (const type of [OpCode.create, OpCode.create2]) {
-    const bed = new StateFixture();
-    bed.create('/p', { opcode: type, flags: 4 });
+    const fixture = new StateFixture();
+    fixture.create('/p', { opcode: type, flags: 4 });
     const request = { path: '/m', data: null, acl: worldAcl(31), flags: 4 };
-    assert.equal(bed.write(OpCode.multi, multiBody([{ type, request }])).err, 'OK');
-    const { nodes } = bed.state.database.tree;
+    assert.equal(fixture.write(OpCode.multi, multiBody([{ type, request }])).err, 'OK');
+    const { nodes } = fixture.state.database.tree;
     assert.equal(nodes.ownerHi(nodes.find('/p')), 0);
     assert.equal(nodes.ownerHi(nodes.find('/m')), -0x80000000);
   }
@@ -262,27 +262,27 @@ test('trap 27: flags 4 give a persistent znode in create, and a container in a m
 
 test('trap 28: createTTL without TTL flags and with a negative ttl is not logged', () => {
   for (const extendedTypes of [true, false]) {
-    const bed = new StateFixture({ extendedTypes });
+    const fixture = new StateFixture({ extendedTypes });
     for (const flags of [0, 1, 2, 3, 4]) {
       for (const ttlMs of [-1, -2, -(2 ** 40)]) {
         const body = createBody('/n', { opcode: OpCode.createTTL, flags, ttlMs });
-        const prepared = bed.prepare(OpCode.createTTL, body);
+        const prepared = fixture.prepare(OpCode.createTTL, body);
         assert.equal(errorName(prepared.code), 'BADARGUMENTS');
         const r = new JuteReader().reset(prepared.entry, 0, prepared.entry.length);
         assert.equal(readTxnHeader(r).type, OpCode.error, 'what is logged is the refusal');
-        assert.equal(bed.commit(prepared).err, 'BADARGUMENTS');
-        assert.equal(bed.stat('/n'), null);
+        assert.equal(fixture.commit(prepared).err, 'BADARGUMENTS');
+        assert.equal(fixture.stat('/n'), null);
       }
     }
   }
 });
 
 test('a created znode and its parent have the Stat that the protocol specifies', () => {
-  const bed = new StateFixture();
-  bed.create('/p');
-  const before = bed.mustStat('/p');
-  bed.create('/p/c', { data: 'xyz', flags: 1 });
-  assert.deepEqual(bed.mustStat('/p/c'), {
+  const fixture = new StateFixture();
+  fixture.create('/p');
+  const before = fixture.mustStat('/p');
+  fixture.create('/p/c', { data: 'xyz', flags: 1 });
+  assert.deepEqual(fixture.mustStat('/p/c'), {
     czxid: 2,
     mzxid: 2,
     pzxid: 2,
@@ -296,15 +296,15 @@ test('a created znode and its parent have the Stat that the protocol specifies',
     dataLength: 3,
     numChildren: 0,
   });
-  assert.deepEqual(bed.mustStat('/p'), { ...before, cversion: 1, pzxid: 2, numChildren: 1 });
+  assert.deepEqual(fixture.mustStat('/p'), { ...before, cversion: 1, pzxid: 2, numChildren: 1 });
 });
 
 test('create returns the path, and create2 and createContainer also return the Stat', () => {
-  const bed = new StateFixture();
-  const plain = bed.write(OpCode.create, createBody('/a'));
+  const fixture = new StateFixture();
+  const plain = fixture.write(OpCode.create, createBody('/a'));
   assert.equal(plain.body.length, 4 + 2);
   for (const opcode of [OpCode.create2, OpCode.createContainer]) {
-    const r = reader(bed.write(opcode, createBody(`/b${opcode}`, { data: 'd' })));
+    const r = reader(fixture.write(opcode, createBody(`/b${opcode}`, { data: 'd' })));
     assert.equal(r.string(), `/b${opcode}`);
     assert.equal(readStat(r).dataLength, 1);
     assert.equal(r.remaining(), 0);
@@ -312,21 +312,21 @@ test('create returns the path, and create2 and createContainer also return the S
 });
 
 test('null data stays null, empty data stays empty', () => {
-  const bed = new StateFixture();
-  bed.create('/null', { data: null });
-  bed.create('/empty', { data: '' });
-  assert.equal(bed.data('/null'), null);
-  assert.equal(bed.data('/empty'), '');
-  assert.equal(bed.mustStat('/null').dataLength, 0);
+  const fixture = new StateFixture();
+  fixture.create('/null', { data: null });
+  fixture.create('/empty', { data: '' });
+  assert.equal(fixture.data('/null'), null);
+  assert.equal(fixture.data('/empty'), '');
+  assert.equal(fixture.mustStat('/null').dataLength, 0);
 });
 
 test('trap 36: perms of any value are accepted and stored', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const odd = [999, 32, -1, -0x80000000, 0].flatMap(worldAcl);
-  const kept = (): unknown => readAclVector(reader(bed.read(OpCode.getACL, pathBody('/odd'))));
-  bed.create('/odd', { acl: odd });
+  const kept = (): unknown => readAclVector(reader(fixture.read(OpCode.getACL, pathBody('/odd'))));
+  fixture.create('/odd', { acl: odd });
   // Some of them let anyone read and write it.
   assert.deepEqual(kept(), odd);
-  assert.equal(bed.write(OpCode.setACL, setAclBody('/odd', odd.toReversed())).err, 'OK');
+  assert.equal(fixture.write(OpCode.setACL, setAclBody('/odd', odd.toReversed())).err, 'OK');
   assert.deepEqual(kept(), odd.toReversed());
 });

@@ -37,22 +37,22 @@ import {
 type Row = readonly [string, ErrorName, Body, Who?];
 
 /** Every row changes nothing: its first failing check gives the code. */
-function checkRows(bed: StateFixture, opcode: number, rows: readonly Row[]): void {
+function checkRows(fixture: StateFixture, opcode: number, rows: readonly Row[]): void {
   for (const [name, expected, body, who] of rows) {
-    const before = bed.dump();
-    assert.equal(bed.write(opcode, body, who).err, expected, name);
-    assert.deepEqual(bed.dump(), before, `${name} changed the tree`);
+    const before = fixture.dump();
+    assert.equal(fixture.write(opcode, body, who).err, expected, name);
+    assert.deepEqual(fixture.dump(), before, `${name} changed the tree`);
   }
 }
 
 test('delete returns the error code of the first failed check', () => {
-  const bed = new StateFixture();
-  bed.create('/locked');
-  bed.create('/locked/child');
-  bed.write(OpCode.setACL, setAclBody('/locked', worldAcl(1 | 2 | 4 | 16)));
-  bed.create('/open');
-  bed.create('/open/child');
-  checkRows(bed, OpCode.delete, [
+  const fixture = new StateFixture();
+  fixture.create('/locked');
+  fixture.create('/locked/child');
+  fixture.write(OpCode.setACL, setAclBody('/locked', worldAcl(1 | 2 | 4 | 16)));
+  fixture.create('/open');
+  fixture.create('/open/child');
+  checkRows(fixture, OpCode.delete, [
     ['session', 'SESSIONEXPIRED', pathVersionBody(null, 9), EXPIRED],
     ['session moved', 'SESSIONMOVED', pathVersionBody('noslash', 9), MOVED],
     ['null path', 'MARSHALLINGERROR', pathVersionBody(null, 9)],
@@ -78,39 +78,39 @@ test('delete returns the error code of the first failed check', () => {
 });
 
 test('trap 34: delete checks the ACL of the parent, not that of the znode', () => {
-  const bed = new StateFixture();
-  bed.create('/p', { acl: worldAcl(31) });
-  bed.create('/p/c', { acl: worldAcl(0) });
-  bed.create('/p/e', { acl: worldAcl(0), flags: CreateMode.EPHEMERAL });
-  bed.create('/p/d', { acl: worldAcl(31) });
-  bed.write(OpCode.setACL, setAclBody('/p', worldAcl(8 | 16)));
+  const fixture = new StateFixture();
+  fixture.create('/p', { acl: worldAcl(31) });
+  fixture.create('/p/c', { acl: worldAcl(0) });
+  fixture.create('/p/e', { acl: worldAcl(0), flags: CreateMode.EPHEMERAL });
+  fixture.create('/p/d', { acl: worldAcl(31) });
+  fixture.write(OpCode.setACL, setAclBody('/p', worldAcl(8 | 16)));
   // One is the ephemeral of another session.
   for (const path of ['/p/c', '/p/e']) {
-    bed.delete(path, BOB);
-    assert.equal(bed.stat(path), null);
+    fixture.delete(path, BOB);
+    assert.equal(fixture.stat(path), null);
   }
-  bed.write(OpCode.setACL, setAclBody('/p', worldAcl(31 - 8)));
-  assert.equal(bed.write(OpCode.delete, pathVersionBody('/p/d', -1)).err, 'NOAUTH');
+  fixture.write(OpCode.setACL, setAclBody('/p', worldAcl(31 - 8)));
+  assert.equal(fixture.write(OpCode.delete, pathVersionBody('/p/d', -1)).err, 'NOAUTH');
 });
 
 test('a delete raises the pzxid of the parent and its displayed cversion, nothing else', () => {
-  const bed = new StateFixture();
-  bed.create('/p');
-  bed.create('/p/c');
-  const before = bed.mustStat('/p');
-  const reply = bed.write(OpCode.delete, pathVersionBody('/p/c', 0));
+  const fixture = new StateFixture();
+  fixture.create('/p');
+  fixture.create('/p/c');
+  const before = fixture.mustStat('/p');
+  const reply = fixture.write(OpCode.delete, pathVersionBody('/p/c', 0));
   assert.deepEqual([reply.err, reply.body.length], ['OK', 0]);
-  assert.deepEqual(bed.mustStat('/p'), { ...before, pzxid: 3, cversion: 2, numChildren: 0 });
+  assert.deepEqual(fixture.mustStat('/p'), { ...before, pzxid: 3, cversion: 2, numChildren: 0 });
 });
 
 test('setData returns the error code of the first failed check', () => {
-  const bed = new StateFixture({ enforceQuota: true });
-  bed.create('/locked', { acl: worldAcl(1) });
-  bed.create('/full', { data: '12345' });
-  bed.create('/zookeeper/quota/full');
-  bed.create('/zookeeper/quota/full/zookeeper_limits', { data: 'byteHardLimit=5' });
-  bed.create('/zookeeper/quota/full/zookeeper_stats');
-  checkRows(bed, OpCode.setData, [
+  const fixture = new StateFixture({ enforceQuota: true });
+  fixture.create('/locked', { acl: worldAcl(1) });
+  fixture.create('/full', { data: '12345' });
+  fixture.create('/zookeeper/quota/full');
+  fixture.create('/zookeeper/quota/full/zookeeper_limits', { data: 'byteHardLimit=5' });
+  fixture.create('/zookeeper/quota/full/zookeeper_stats');
+  checkRows(fixture, OpCode.setData, [
     ['session', 'SESSIONEXPIRED', setDataBody(null, 'x', 9), EXPIRED],
     ['session moved', 'SESSIONMOVED', setDataBody('', 'x', 9), MOVED],
     ['null path', 'BADARGUMENTS', setDataBody(null, 'x', 9)],
@@ -127,18 +127,18 @@ test('setData returns the error code of the first failed check', () => {
 });
 
 test('setData changes data, version, mzxid and mtime only, and replies with the Stat', () => {
-  const bed = new StateFixture();
-  bed.create('/p');
-  bed.create('/p/n', { data: 'old' });
-  const before = bed.mustStat('/p/n');
-  const parent = bed.mustStat('/p');
-  const stat = bed.setData('/p/n', 'newer', 0);
+  const fixture = new StateFixture();
+  fixture.create('/p');
+  fixture.create('/p/n', { data: 'old' });
+  const before = fixture.mustStat('/p/n');
+  const parent = fixture.mustStat('/p');
+  const stat = fixture.setData('/p/n', 'newer', 0);
   assert.deepEqual(stat, { ...before, version: 1, mzxid: 3, mtimeMs: 1030, dataLength: 5 });
-  assert.deepEqual(bed.mustStat('/p'), parent);
-  assert.equal(bed.data('/p/n'), 'newer');
-  assert.equal(bed.write(OpCode.setData, setDataBody('/p/n', null)).err, 'OK');
-  assert.equal(bed.data('/p/n'), null);
-  assert.equal(bed.mustStat('/p/n').dataLength, 0);
+  assert.deepEqual(fixture.mustStat('/p'), parent);
+  assert.equal(fixture.data('/p/n'), 'newer');
+  assert.equal(fixture.write(OpCode.setData, setDataBody('/p/n', null)).err, 'OK');
+  assert.equal(fixture.data('/p/n'), null);
+  assert.equal(fixture.mustStat('/p/n').dataLength, 0);
 });
 
 /** What asks for a version: of the data, or of the ACL. */
@@ -153,12 +153,12 @@ const VERSIONED: readonly [opcode: number, body: (version: number) => Body][] = 
 ];
 
 function bedOfVersion(version: number): StateFixture {
-  const bed = new StateFixture();
-  bed.create('/n');
-  const { tree } = bed.state.database;
+  const fixture = new StateFixture();
+  fixture.create('/n');
+  const { tree } = fixture.state.database;
   assert.equal(tree.setData('/n', new Uint8Array(0), 0, 0, version, 1, 1), 0);
   assert.equal(tree.setAcl('/n', worldAcl(31), version), 0);
-  return bed;
+  return fixture;
 }
 
 test('trap 26: a version wraps at 32 bits, and skips the wildcard value -1', () => {
@@ -182,24 +182,24 @@ test('trap 26: a version wraps at 32 bits, and skips the wildcard value -1', () 
     // As a server before 3.10 may have left it.
     [-1, 0],
   ] as const) {
-    const bed = bedOfVersion(found);
-    assert.equal(bed.setData('/n', '', found).version, next);
-    assert.equal(bed.write(OpCode.setACL, setAclBody('/n', worldAcl(31), found)).err, 'OK');
-    assert.equal(bed.mustStat('/n').aversion, next);
+    const fixture = bedOfVersion(found);
+    assert.equal(fixture.setData('/n', '', found).version, next);
+    assert.equal(fixture.write(OpCode.setACL, setAclBody('/n', worldAcl(31), found)).err, 'OK');
+    assert.equal(fixture.mustStat('/n').aversion, next);
   }
-  const bed = bedOfVersion(0x7fffffff);
+  const fixture = bedOfVersion(0x7fffffff);
   const both = [0x7fffffff, -0x80000000].map((version) => {
-    return bed.prepare(OpCode.setData, setDataBody('/n', '', version));
+    return fixture.prepare(OpCode.setData, setDataBody('/n', '', version));
   });
-  for (const one of both) assert.equal(bed.commit(one).err, 'OK', 'on its way as well');
+  for (const one of both) assert.equal(fixture.commit(one).err, 'OK', 'on its way as well');
 });
 
 test('setACL returns the error code of the first failed check', () => {
-  const bed = new StateFixture();
-  bed.create('/locked', { acl: worldAcl(15) });
-  bed.create('/open');
+  const fixture = new StateFixture();
+  fixture.create('/locked', { acl: worldAcl(15) });
+  fixture.create('/open');
   const open = worldAcl(31);
-  checkRows(bed, OpCode.setACL, [
+  checkRows(fixture, OpCode.setACL, [
     ['session', 'SESSIONEXPIRED', setAclBody(null, [], 9), EXPIRED],
     ['null path', 'BADARGUMENTS', setAclBody(null, [], 9)],
     ['path', 'BADARGUMENTS', setAclBody('/open/', [], 9)],
@@ -212,35 +212,35 @@ test('setACL returns the error code of the first failed check', () => {
 });
 
 test('trap 35: setACL checks and changes only the aversion', () => {
-  const bed = new StateFixture();
-  bed.create('/n');
-  bed.create('/n/c');
-  bed.setData('/n', 'x');
-  const [parent, before, child] = ['/', '/n', '/n/c'].map((path) => bed.mustStat(path));
+  const fixture = new StateFixture();
+  fixture.create('/n');
+  fixture.create('/n/c');
+  fixture.setData('/n', 'x');
+  const [parent, before, child] = ['/', '/n', '/n/c'].map((path) => fixture.mustStat(path));
   const watcher = new TestWatcher(1);
-  bed.state.addWatcher(watcher);
+  fixture.state.addWatcher(watcher);
   for (const path of ['/', '/n', '/n/c']) {
     for (const opcode of [OpCode.exists, OpCode.getData, OpCode.getChildren]) {
-      bed.read(opcode, pathWatchBody(path, true), ALICE, watcher);
+      fixture.read(opcode, pathWatchBody(path, true), ALICE, watcher);
     }
     for (const mode of Object.values(AddWatchMode)) {
-      bed.read(OpCode.addWatch, pathVersionBody(path, mode), ALICE, watcher);
+      fixture.read(OpCode.addWatch, pathVersionBody(path, mode), ALICE, watcher);
     }
   }
-  const reply = bed.write(OpCode.setACL, setAclBody('/n', worldAcl(17), 0));
+  const reply = fixture.write(OpCode.setACL, setAclBody('/n', worldAcl(17), 0));
   assert.deepEqual(watcher.take(), []);
   assert.deepEqual(readStat(reader(reply)), { ...before, aversion: 1 });
-  assert.deepEqual(bed.mustStat('/n'), { ...before, aversion: 1 });
-  assert.deepEqual([bed.mustStat('/'), bed.mustStat('/n/c')], [parent, child]);
-  assert.equal(bed.write(OpCode.setACL, setAclBody('/n', worldAcl(31), 0)).err, 'BADVERSION');
-  assert.equal(bed.write(OpCode.setData, setDataBody('/n', 'y')).err, 'NOAUTH');
-  assert.equal(bed.data('/n'), 'x');
+  assert.deepEqual(fixture.mustStat('/n'), { ...before, aversion: 1 });
+  assert.deepEqual([fixture.mustStat('/'), fixture.mustStat('/n/c')], [parent, child]);
+  assert.equal(fixture.write(OpCode.setACL, setAclBody('/n', worldAcl(31), 0)).err, 'BADVERSION');
+  assert.equal(fixture.write(OpCode.setData, setDataBody('/n', 'y')).err, 'NOAUTH');
+  assert.equal(fixture.data('/n'), 'x');
 });
 
 test('the check operation returns the error code of the first failed validation', () => {
-  const bed = new StateFixture();
-  bed.create('/locked', { acl: worldAcl(30) });
-  bed.create('/open');
+  const fixture = new StateFixture();
+  fixture.create('/locked', { acl: worldAcl(30) });
+  fixture.create('/open');
   const rows: readonly [string, number, string | null, number, Who?][] = [
     ['session', -112, '/open/', 9, EXPIRED],
     ['path', -8, '/open/', 9],
@@ -252,21 +252,25 @@ test('the check operation returns the error code of the first failed validation'
   ];
   for (const [name, code, path, version, who] of rows) {
     const body = multiBody([{ type: OpCode.check, request: { path, version } }]);
-    const reply = bed.write(OpCode.multi, body, who);
+    const reply = fixture.write(OpCode.multi, body, who);
     const [result] = readMultiResponse(reader(reply)) ?? [];
     assert.equal(result?.type === OpCode.error ? result.err : 0, code, name);
   }
 });
 
 test('deleteContainer deletes only empty containers and TTL znodes', () => {
-  const bed = new StateFixture({ extendedTypes: true });
-  bed.create('/c', { opcode: OpCode.createContainer });
-  bed.create('/full', { opcode: OpCode.createContainer });
-  bed.create('/full/x');
-  bed.create('/t', { opcode: OpCode.createTTL, flags: CreateMode.PERSISTENT_WITH_TTL, ttlMs: 5 });
-  bed.create('/e', { flags: CreateMode.EPHEMERAL });
-  bed.create('/p');
-  checkRows(bed, OpCode.deleteContainer, [
+  const fixture = new StateFixture({ extendedTypes: true });
+  fixture.create('/c', { opcode: OpCode.createContainer });
+  fixture.create('/full', { opcode: OpCode.createContainer });
+  fixture.create('/full/x');
+  fixture.create('/t', {
+    opcode: OpCode.createTTL,
+    flags: CreateMode.PERSISTENT_WITH_TTL,
+    ttlMs: 5,
+  });
+  fixture.create('/e', { flags: CreateMode.EPHEMERAL });
+  fixture.create('/p');
+  checkRows(fixture, OpCode.deleteContainer, [
     ['path', 'BADARGUMENTS', pathBody('/')],
     ['null path', 'MARSHALLINGERROR', pathBody(null)],
     ['node', 'NONODE', pathBody('/missing')],
@@ -275,7 +279,7 @@ test('deleteContainer deletes only empty containers and TTL znodes', () => {
     ['persistent', 'BADVERSION', pathBody('/p')],
   ]);
   for (const path of ['/c', '/t']) {
-    assert.equal(bed.write(OpCode.deleteContainer, pathBody(path)).err, 'OK', path);
-    assert.equal(bed.stat(path), null);
+    assert.equal(fixture.write(OpCode.deleteContainer, pathBody(path)).err, 'OK', path);
+    assert.equal(fixture.stat(path), null);
   }
 });

@@ -20,9 +20,9 @@ import type { StateOptions } from './state-options.ts';
 export const ZONE = 'zone-a';
 
 export function keeperFixture(options: Partial<StateOptions> = {}): StateFixture {
-  const bed = new StateFixture({ keeper: { availabilityZone: ZONE }, ...options });
-  bed.state.onLeader(true);
-  return bed;
+  const fixture = new StateFixture({ keeper: { availabilityZone: ZONE }, ...options });
+  fixture.state.onLeader(true);
+  return fixture;
 }
 
 export function removeBody(path: string | null, nodesMax = 1000): Body {

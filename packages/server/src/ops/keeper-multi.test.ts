@@ -57,15 +57,15 @@ function results(reply: Reply): string[] {
   });
 }
 
-function multi(bed: StateFixture, ...ops: MultiOp[]): Prepared {
-  return bed.prepare(OpCode.multi, multiBody(ops));
+function multi(fixture: StateFixture, ...ops: MultiOp[]): Prepared {
+  return fixture.prepare(OpCode.multi, multiBody(ops));
 }
 
 test('results are in request order and have the opcode of their request', () => {
-  const bed = keeperFixture();
-  for (const path of ['/r', '/r/a', '/r/a/b', '/s']) bed.create(path);
+  const fixture = keeperFixture();
+  for (const path of ['/r', '/r/a', '/r/a/b', '/s']) fixture.create(path);
   const prepared = multi(
-    bed,
+    fixture,
     checkNot('/new'),
     createIf('/new'),
     createIf('/new'),
@@ -83,7 +83,7 @@ test('results are in request order and have the opcode of their request', () => 
     'multi 13 /new, 1 /new, 13 /new, 2 /r/a/b, 2 /r/a, 2 /r, 1 /r, 13 /missing, 5 /s, 19 /box, ' +
       '2 /r, 13 /r, 13 /s',
   );
-  assert.deepEqual(results(bed.commit(prepared)), [
+  assert.deepEqual(results(fixture.commit(prepared)), [
     '501',
     '502 /new',
     '502 /new',
@@ -97,32 +97,32 @@ test('results are in request order and have the opcode of their request', () => 
     '501',
   ]);
   assert.deepEqual(
-    ['/r', '/new', '/box'].map((path) => bed.stat(path) === null),
+    ['/r', '/new', '/box'].map((path) => fixture.stat(path) === null),
     [true, false, false],
   );
 });
 
 test('a removal sees znodes created earlier in the multi, pending or not', () => {
-  const bed = keeperFixture();
-  bed.create('/r');
-  const first = bed.prepare(OpCode.create, createBody('/r/pending'));
-  const prepared = multi(bed, create('/r/own'), create('/r/own/deep'), remove('/r'));
+  const fixture = keeperFixture();
+  fixture.create('/r');
+  const first = fixture.prepare(OpCode.create, createBody('/r/pending'));
+  const prepared = multi(fixture, create('/r/own'), create('/r/own/deep'), remove('/r'));
   assert.equal(
     txnText(prepared.entry),
     'multi 1 /r/own, 1 /r/own/deep, 2 /r/pending, 2 /r/own/deep, 2 /r/own, 2 /r',
   );
-  bed.commit(first);
-  assert.deepEqual(results(bed.commit(prepared)), ['1 /r/own', '1 /r/own/deep', '503']);
-  assert.equal(bed.stat('/r'), null);
-  assert.equal(bed.state.pendingCount, 0);
+  fixture.commit(first);
+  assert.deepEqual(results(fixture.commit(prepared)), ['1 /r/own', '1 /r/own/deep', '503']);
+  assert.equal(fixture.stat('/r'), null);
+  assert.equal(fixture.state.pendingCount, 0);
 });
 
 test('only the failing operation reports its error, and everything is rolled back', () => {
-  const bed = keeperFixture();
-  for (const path of ['/r', '/r/a', '/s', '/s/a']) bed.create(path);
-  bed.create('/locked', { acl: worldAcl(Perms.WRITE) });
-  bed.create('/closed', { acl: worldAcl(Perms.READ) });
-  bed.create('/e', { flags: 1 });
+  const fixture = keeperFixture();
+  for (const path of ['/r', '/r/a', '/s', '/s/a']) fixture.create(path);
+  fixture.create('/locked', { acl: worldAcl(Perms.WRITE) });
+  fixture.create('/closed', { acl: worldAcl(Perms.READ) });
+  fixture.create('/e', { flags: 1 });
   const rows: readonly [MultiOp, number][] = [
     [checkNot('/s'), ErrorCode.NODEEXISTS],
     [checkNot('/e', 0), ErrorCode.NODEEXISTS],
@@ -139,35 +139,35 @@ test('only the failing operation reports its error, and everything is rolled bac
     [remove('/'), ErrorCode.BADARGUMENTS],
     [remove('/zookeeper', 9), ErrorCode.BADARGUMENTS],
   ];
-  const before = bed.dump();
+  const before = fixture.dump();
   for (const [op, code] of rows) {
-    const plain = multi(bed, set('/s'), op, set('/s'));
-    assert.deepEqual(results(bed.commit(plain)), ['error 0', `error ${code}`, 'error -2']);
+    const plain = multi(fixture, set('/s'), op, set('/s'));
+    assert.deepEqual(results(fixture.commit(plain)), ['error 0', `error ${code}`, 'error -2']);
     assert.equal(txnText(plain.entry), `multi 5 /s, -1 ${code}, -1 -2`);
     // Two deletes before the refusal: one part for each operation all the same.
-    const behind = multi(bed, remove('/r'), createIf('/s'), op, set('/s'));
+    const behind = multi(fixture, remove('/r'), createIf('/s'), op, set('/s'));
     const expected = ['error 0', 'error 0', `error ${code}`, 'error -2'];
-    assert.deepEqual(results(bed.commit(behind)), expected);
+    assert.deepEqual(results(fixture.commit(behind)), expected);
     assert.equal(txnText(behind.entry), `multi -1 0, -1 0, -1 ${code}, -1 -2`);
   }
-  assert.deepEqual(bed.dump(), before);
-  const late = bed.prepare(OpCode.multi, multiBody([remove('/r')]), EXPIRED);
-  assert.deepEqual(results(bed.commit(late)), ['error -112']);
+  assert.deepEqual(fixture.dump(), before);
+  const late = fixture.prepare(OpCode.multi, multiBody([remove('/r')]), EXPIRED);
+  assert.deepEqual(results(fixture.commit(late)), ['error -112']);
 });
 
 test('a multi that a removal makes too large is refused, and deletes nothing', () => {
-  const bed = keeperFixture({ txnBytesMax: 3400 });
-  bed.create('/r');
-  for (let index = 0; index < 12; index++) bed.create(`/r/${'x'.repeat(200)}${index}`);
-  const before = bed.dump();
+  const fixture = keeperFixture({ txnBytesMax: 3400 });
+  fixture.create('/r');
+  for (let index = 0; index < 12; index++) fixture.create(`/r/${'x'.repeat(200)}${index}`);
+  const before = fixture.dump();
   const data = new Uint8Array(1000);
   const big: MultiOp = { type: OpCode.setData, request: { path: '/r', data, version: -1 } };
-  const alone = multi(bed, remove('/r'), checkNot('/r'));
-  bed.state.discardPending();
+  const alone = multi(fixture, remove('/r'), checkNot('/r'));
+  fixture.state.discardPending();
   assert.equal(alone.code, ErrorCode.OK);
-  const both = multi(bed, big, remove('/r'));
-  assert.deepEqual(results(bed.commit(both)), ['error 0', 'error -111']);
-  assert.deepEqual(bed.dump(), before);
+  const both = multi(fixture, big, remove('/r'));
+  assert.deepEqual(results(fixture.commit(both)), ['error 0', 'error -111']);
+  assert.deepEqual(fixture.dump(), before);
 });
 
 test('any leader refuses a Keeper multi forwarded by a server with the extensions disabled', () => {
@@ -185,11 +185,11 @@ test('any leader refuses a Keeper multi forwarded by a server with the extension
 });
 
 test('a multi does not treat the ephemerals of another session as its own', () => {
-  const bed = keeperFixture();
-  bed.create('/r');
-  const ours = bed.prepare(OpCode.multi, multiBody([createIf('/r/e', 1)]));
-  const theirs = bed.prepare(OpCode.multi, multiBody([createIf('/r/e', 1), remove('/r')]), BOB);
-  assert.deepEqual(results(bed.commit(ours)), ['502 /r/e']);
-  assert.deepEqual(results(bed.commit(theirs)), ['502 /r/e', '503']);
-  assert.equal(bed.stat('/r'), null);
+  const fixture = keeperFixture();
+  fixture.create('/r');
+  const ours = fixture.prepare(OpCode.multi, multiBody([createIf('/r/e', 1)]));
+  const theirs = fixture.prepare(OpCode.multi, multiBody([createIf('/r/e', 1), remove('/r')]), BOB);
+  assert.deepEqual(results(fixture.commit(ours)), ['502 /r/e']);
+  assert.deepEqual(results(fixture.commit(theirs)), ['502 /r/e', '503']);
+  assert.equal(fixture.stat('/r'), null);
 });

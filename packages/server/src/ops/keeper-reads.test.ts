@@ -43,12 +43,12 @@ import {
 const FILTERED = OpCode.filteredList;
 const WITH_DATA = OpCode.filteredListWithStatsAndData;
 
-function plantChildren(bed: StateFixture): void {
-  bed.create('/p');
-  bed.create('/p/plain', { data: 'one' });
-  bed.create('/p/e', { flags: 1, data: 'two' });
-  bed.create('/p/box', { opcode: OpCode.createContainer, flags: 4, data: null });
-  bed.create('/p/ttl', { opcode: OpCode.createTTL, flags: 5, ttlMs: 9, data: '' });
+function plantChildren(fixture: StateFixture): void {
+  fixture.create('/p');
+  fixture.create('/p/plain', { data: 'one' });
+  fixture.create('/p/e', { flags: 1, data: 'two' });
+  fixture.create('/p/box', { opcode: OpCode.createContainer, flags: 4, data: null });
+  fixture.create('/p/ttl', { opcode: OpCode.createTTL, flags: 5, ttlMs: 9, data: '' });
 }
 
 const NAMES: readonly [ListType, string[]][] = [
@@ -58,22 +58,22 @@ const NAMES: readonly [ListType, string[]][] = [
 ];
 
 test('a filtered list names the children of one kind, with the Stat of the parent', () => {
-  const bed = keeperFixture({ extendedTypes: true });
-  plantChildren(bed);
+  const fixture = keeperFixture({ extendedTypes: true });
+  plantChildren(fixture);
   for (const [listType, names] of NAMES) {
-    const reply = bed.read(FILTERED, filteredBody('/p', { listType }));
+    const reply = fixture.read(FILTERED, filteredBody('/p', { listType }));
     const r = reader(reply);
     assert.deepEqual(readStringVector(r), names);
-    assert.deepEqual(readStat(r), bed.mustStat('/p'));
+    assert.deepEqual(readStat(r), fixture.mustStat('/p'));
     assert.equal(r.remaining(), 0);
   }
-  const empty = bed.read(FILTERED, filteredBody('/p/plain', { listType: 2 }));
+  const empty = fixture.read(FILTERED, filteredBody('/p/plain', { listType: 2 }));
   assert.deepEqual(readStringVector(reader(empty)), []);
 });
 
 test('a list returns Stats, data, both or neither, in the order of the names', () => {
-  const bed = keeperFixture({ extendedTypes: true });
-  plantChildren(bed);
+  const fixture = keeperFixture({ extendedTypes: true });
+  plantChildren(fixture);
   for (const [listType, names] of NAMES) {
     for (const [withStat, withData] of [
       [false, false],
@@ -82,33 +82,33 @@ test('a list returns Stats, data, both or neither, in the order of the names', (
       [true, true],
     ] as const) {
       const body = listBody('/p', { listType, withStat, withData });
-      const r = reader(bed.read(WITH_DATA, body));
+      const r = reader(fixture.read(WITH_DATA, body));
       const { children, stat, stats, data } = readListWithDataResponse(r);
       assert.equal(r.remaining(), 0);
       assert.deepEqual(children, names);
-      assert.deepEqual(stat, bed.mustStat('/p'));
+      assert.deepEqual(stat, fixture.mustStat('/p'));
       const paths = names.map((name) => `/p/${name}`);
-      assert.deepEqual(stats, withStat ? paths.map((path) => bed.mustStat(path)) : []);
+      assert.deepEqual(stats, withStat ? paths.map((path) => fixture.mustStat(path)) : []);
       const texts = data.map((bytes) => bytes && utf8Decode(bytes, 0, bytes.length));
-      assert.deepEqual(texts, withData ? paths.map((path) => bed.data(path)) : []);
+      assert.deepEqual(texts, withData ? paths.map((path) => fixture.data(path)) : []);
     }
   }
 });
 
 test('the names of children of the root are not truncated', () => {
-  const bed = keeperFixture();
-  bed.create('/a');
-  bed.create('/e', { flags: 1 });
-  const reply = bed.read(FILTERED, filteredBody('/', { listType: 1 }));
+  const fixture = keeperFixture();
+  fixture.create('/a');
+  fixture.create('/e', { flags: 1 });
+  const reply = fixture.read(FILTERED, filteredBody('/', { listType: 1 }));
   assert.deepEqual(readStringVector(reader(reply)), ['zookeeper', 'a']);
 });
 
 test('listing the type, Stat or data of a child requires READ on that child', () => {
-  const bed = keeperFixture();
-  bed.create('/p');
-  bed.create('/p/open');
-  bed.create('/p/locked', { acl: worldAcl(Perms.WRITE) });
-  bed.create('/q', { acl: worldAcl(Perms.CREATE) });
+  const fixture = keeperFixture();
+  fixture.create('/p');
+  fixture.create('/p/open');
+  fixture.create('/p/locked', { acl: worldAcl(Perms.WRITE) });
+  fixture.create('/q', { acl: worldAcl(Perms.CREATE) });
   const rows: readonly [number, Body, ErrorName][] = [
     [FILTERED, filteredBody('/p'), 'OK'],
     [FILTERED, filteredBody('/p', { listType: 1 }), 'NOAUTH'],
@@ -128,33 +128,36 @@ test('listing the type, Stat or data of a child requires READ on that child', ()
     [WITH_DATA, filteredBody('/p'), 'MARSHALLINGERROR'],
     [FILTERED, NO_BODY, 'MARSHALLINGERROR'],
   ];
-  for (const [opcode, body, code] of rows) assert.equal(bed.read(opcode, body).err, code);
+  for (const [opcode, body, code] of rows) assert.equal(fixture.read(opcode, body).err, code);
 });
 
 test('the watch of a list fires for every child, and is not set if the list fails', () => {
-  const bed = keeperFixture();
-  plantWatched(bed);
+  const fixture = keeperFixture();
+  plantWatched(fixture);
   const watcher = new TestWatcher(1);
-  bed.state.addWatcher(watcher);
+  fixture.state.addWatcher(watcher);
   const request = { watch: true, listType: ListType.EPHEMERAL_ONLY };
-  assert.equal(bed.read(FILTERED, filteredBody('/p', request), ALICE, watcher).err, 'OK');
-  assert.equal(bed.read(WITH_DATA, listBody('/q', request), ALICE, watcher).err, 'OK');
-  assert.equal(bed.read(FILTERED, filteredBody('/locked', request), ALICE, watcher).err, 'NOAUTH');
-  for (const path of ['/p', '/q', '/locked']) bed.create(`${path}/persistent`);
+  assert.equal(fixture.read(FILTERED, filteredBody('/p', request), ALICE, watcher).err, 'OK');
+  assert.equal(fixture.read(WITH_DATA, listBody('/q', request), ALICE, watcher).err, 'OK');
+  assert.equal(
+    fixture.read(FILTERED, filteredBody('/locked', request), ALICE, watcher).err,
+    'NOAUTH',
+  );
+  for (const path of ['/p', '/q', '/locked']) fixture.create(`${path}/persistent`);
   assert.deepEqual(watcher.take(), ['children /p 5', 'children /q 6']);
-  bed.create('/p/more');
+  fixture.create('/p/more');
   assert.deepEqual(watcher.take(), []);
 });
 
-function plantWatched(bed: StateFixture): void {
-  for (const path of ['/p', '/q', '/locked']) bed.create(path);
-  bed.create('/locked/secret', { acl: worldAcl(Perms.WRITE) });
+function plantWatched(fixture: StateFixture): void {
+  for (const path of ['/p', '/q', '/locked']) fixture.create(path);
+  fixture.create('/locked/secret', { acl: worldAcl(Perms.WRITE) });
 }
 
 test('checkNotExists on its own is a read', () => {
-  const bed = keeperFixture();
-  bed.create('/n');
-  bed.create('/locked', { acl: worldAcl(Perms.WRITE) });
+  const fixture = keeperFixture();
+  fixture.create('/n');
+  fixture.create('/locked', { acl: worldAcl(Perms.WRITE) });
   const rows: readonly [string | null, number, ErrorName][] = [
     ['/missing', -1, 'OK'],
     ['/missing', 0, 'OK'],
@@ -169,10 +172,10 @@ test('checkNotExists on its own is a read', () => {
     [null, -1, 'MARSHALLINGERROR'],
   ];
   for (const [path, version, code] of rows) {
-    const { err, body } = bed.read(OpCode.checkNotExists, pathVersionBody(path, version));
+    const { err, body } = fixture.read(OpCode.checkNotExists, pathVersionBody(path, version));
     assert.deepEqual([err, body.length], [code, 0], `${path} ${version}`);
   }
-  assert.equal(bed.state.operations.isWrite(OpCode.checkNotExists), false);
+  assert.equal(fixture.state.operations.isWrite(OpCode.checkNotExists), false);
 });
 
 const WATCHED: readonly MultiOp[] = [
@@ -191,13 +194,13 @@ function readList(path: string) {
 }
 
 test('multiRead accepts every read of a znode, and sets watches for a Keeper client', () => {
-  const bed = keeperFixture();
-  bed.create('/p');
-  bed.create('/p/c', { data: 'x' });
+  const fixture = keeperFixture();
+  fixture.create('/p');
+  fixture.create('/p/c', { data: 'x' });
   const watcher = new TestWatcher(1);
-  bed.state.addWatcher(watcher);
-  bed.read(OpCode.getData, pathWatchBody('/keeper/feature_flags'), ALICE, watcher);
-  const reply = bed.read(OpCode.multiRead, multiBody(WATCHED), ALICE, watcher);
+  fixture.state.addWatcher(watcher);
+  fixture.read(OpCode.getData, pathWatchBody('/keeper/feature_flags'), ALICE, watcher);
+  const reply = fixture.read(OpCode.multiRead, multiBody(WATCHED), ALICE, watcher);
   const results = readMultiResponse(reader(reply)) ?? assert.fail('it cannot be decoded');
   assert.deepEqual(
     results.map(({ type }) => type),
@@ -208,16 +211,16 @@ test('multiRead accepts every read of a znode, and sets watches for a Keeper cli
   assert.deepEqual(results[5], {
     type: OpCode.getChildren2,
     children: [],
-    stat: bed.mustStat('/p'),
+    stat: fixture.mustStat('/p'),
   });
-  bed.setData('/p', 'y');
-  bed.create('/missing');
-  bed.create('/p/d');
+  fixture.setData('/p', 'y');
+  fixture.create('/missing');
+  fixture.create('/p/d');
   assert.deepEqual(watcher.take(), ['changed /p 3', 'created /missing 4', 'children /p 5']);
 });
 
 test('a failed read in a multiRead is encoded in a form that its client can decode', () => {
-  const bed = keeperFixture();
+  const fixture = keeperFixture();
   const end = 'ffffffff 01 ffffffff';
   const apache = `ffffffff 00 ffffff9b ffffff9b ${end}`;
   const asks: readonly [TestWatcher, MultiOp, string][] = [
@@ -226,11 +229,11 @@ test('a failed read in a multiRead is encoded in a form that its client can deco
     [new TestWatcher(3), filtered('/missing'), `0000000c 00 ffffff9b ${end}`],
   ];
   for (const [watcher, op, hex] of asks) {
-    bed.state.addWatcher(watcher);
+    fixture.state.addWatcher(watcher);
     // Every client of Keeper begins with this, on each of its connections.
     const flags = pathWatchBody('/keeper/feature_flags');
-    if (hex !== apache) bed.read(OpCode.getData, flags, ALICE, watcher);
-    const { body } = bed.read(OpCode.multiRead, multiBody([op]), ALICE, watcher);
+    if (hex !== apache) fixture.read(OpCode.getData, flags, ALICE, watcher);
+    const { body } = fixture.read(OpCode.multiRead, multiBody([op]), ALICE, watcher);
     assert.equal(bytesToHex(body), hex.replaceAll(' ', ''));
   }
 });
@@ -244,43 +247,49 @@ function filtered(path: string): MultiOp {
 }
 
 test('a multiRead sets no watch for other clients, as in Apache', () => {
-  const bed = keeperFixture();
-  bed.create('/p');
+  const fixture = keeperFixture();
+  fixture.create('/p');
   const watcher = new TestWatcher(1);
-  bed.state.addWatcher(watcher);
-  assert.equal(bed.read(OpCode.multiRead, multiBody([getData('/p')]), ALICE, watcher).err, 'OK');
-  bed.setData('/p', 'y');
+  fixture.state.addWatcher(watcher);
+  assert.equal(
+    fixture.read(OpCode.multiRead, multiBody([getData('/p')]), ALICE, watcher).err,
+    'OK',
+  );
+  fixture.setData('/p', 'y');
   assert.deepEqual(watcher.take(), []);
 });
 
 test('Keeper reads are unavailable when the extensions are disabled', () => {
-  const bed = new StateFixture();
-  bed.create('/p');
+  const fixture = new StateFixture();
+  fixture.create('/p');
   const watcher = new TestWatcher(1);
-  bed.state.addWatcher(watcher);
+  fixture.state.addWatcher(watcher);
   for (const opcode of [FILTERED, OpCode.checkNotExists, WITH_DATA]) {
     assert.deepEqual(
-      [bed.state.operations.isKnown(opcode), bed.state.operations.findRead(opcode) !== undefined],
+      [
+        fixture.state.operations.isKnown(opcode),
+        fixture.state.operations.findRead(opcode) !== undefined,
+      ],
       [false, false],
     );
   }
   for (const opcode of [OpCode.createIfNotExists, OpCode.removeRecursive]) {
-    assert.equal(bed.state.operations.isKnown(opcode), false);
+    assert.equal(fixture.state.operations.isKnown(opcode), false);
     assert.equal(keeperFixture().state.operations.isKnown(opcode), true);
   }
   for (const op of WATCHED.slice(1, -1)) {
     if (op.type === OpCode.getChildren) continue;
-    const { err } = bed.read(OpCode.multiRead, multiBody([op]), ALICE, watcher);
+    const { err } = fixture.read(OpCode.multiRead, multiBody([op]), ALICE, watcher);
     assert.equal(err, 'MARSHALLINGERROR', String(op.type));
   }
-  const read = bed.read(OpCode.multiRead, multiBody(WATCHED.slice(0, 1)), ALICE, watcher);
+  const read = fixture.read(OpCode.multiRead, multiBody(WATCHED.slice(0, 1)), ALICE, watcher);
   assert.equal(read.err, 'OK');
-  bed.setData('/p', 'y');
+  fixture.setData('/p', 'y');
   assert.deepEqual(watcher.take(), []);
-  assert.equal(bed.read(OpCode.getData, pathWatchBody('/keeper')).err, 'NONODE');
-  bed.create('/keeper');
-  bed.create('/keeper/api_version', { data: 'mine' });
-  const own = bed.read(OpCode.getData, pathWatchBody('/keeper/api_version'));
+  assert.equal(fixture.read(OpCode.getData, pathWatchBody('/keeper')).err, 'NONODE');
+  fixture.create('/keeper');
+  fixture.create('/keeper/api_version', { data: 'mine' });
+  const own = fixture.read(OpCode.getData, pathWatchBody('/keeper/api_version'));
   assert.equal(reader(own).string(), 'mine');
 });
 
@@ -290,84 +299,87 @@ function dataOf(reply: Reply): string | null {
 }
 
 test('the znodes below /keeper support every kind of read', () => {
-  const bed = keeperFixture();
+  const fixture = keeperFixture();
   const flags = '/keeper/feature_flags';
   const names = ['api_version', 'feature_flags', 'availability_zone'];
-  const list = bed.read(OpCode.getChildren2, pathWatchBody('/keeper'));
+  const list = fixture.read(OpCode.getChildren2, pathWatchBody('/keeper'));
   const r = reader(list);
   assert.deepEqual(readStringVector(r), names);
   const stat = readStat(r);
   assert.deepEqual([stat.numChildren, stat.dataLength, stat.czxid], [3, 0, 0]);
   assert.deepEqual(
-    readStringVector(reader(bed.read(OpCode.getChildren, pathWatchBody('/keeper')))),
+    readStringVector(reader(fixture.read(OpCode.getChildren, pathWatchBody('/keeper')))),
     names,
   );
-  assert.equal(dataOf(bed.read(OpCode.getData, pathWatchBody('/keeper/api_version'))), '4');
-  assert.equal(dataOf(bed.read(OpCode.getData, pathWatchBody('/keeper/availability_zone'))), ZONE);
-  assert.equal(readStat(reader(bed.read(OpCode.exists, pathWatchBody(flags)))).dataLength, 2);
-  const acl = reader(bed.read(OpCode.getACL, pathBody(flags)));
+  assert.equal(dataOf(fixture.read(OpCode.getData, pathWatchBody('/keeper/api_version'))), '4');
+  assert.equal(
+    dataOf(fixture.read(OpCode.getData, pathWatchBody('/keeper/availability_zone'))),
+    ZONE,
+  );
+  assert.equal(readStat(reader(fixture.read(OpCode.exists, pathWatchBody(flags)))).dataLength, 2);
+  const acl = reader(fixture.read(OpCode.getACL, pathBody(flags)));
   assert.deepEqual(readAclVector(acl), worldAcl(Perms.READ));
-  assert.equal(reader(bed.read(OpCode.getAllChildrenNumber, pathBody('/keeper'))).int(), 3);
-  const whole = reader(bed.read(WITH_DATA, listBody('/keeper', readList('/keeper'))));
+  assert.equal(reader(fixture.read(OpCode.getAllChildrenNumber, pathBody('/keeper'))).int(), 3);
+  const whole = reader(fixture.read(WITH_DATA, listBody('/keeper', readList('/keeper'))));
   const { children, stats, data } = readListWithDataResponse(whole);
   assert.deepEqual(children, names);
   assert.deepEqual(
     stats.map(({ dataLength }) => dataLength),
     data.map((bytes) => bytes?.length),
   );
-  const none = bed.read(FILTERED, filteredBody('/keeper', { listType: 2 }));
+  const none = fixture.read(FILTERED, filteredBody('/keeper', { listType: 2 }));
   assert.deepEqual(readStringVector(reader(none)), []);
   assert.equal(
-    bed.read(FILTERED, filteredBody('/keeper', { listType: 3 })).err,
+    fixture.read(FILTERED, filteredBody('/keeper', { listType: 3 })).err,
     'MARSHALLINGERROR',
   );
-  assert.equal(bed.read(OpCode.getData, pathBody(flags)).err, 'MARSHALLINGERROR');
+  assert.equal(fixture.read(OpCode.getData, pathBody(flags)).err, 'MARSHALLINGERROR');
 });
 
 test('virtual znodes hide real ones only at their own paths, and writes ignore them', () => {
-  const bed = keeperFixture();
+  const fixture = keeperFixture();
   for (const path of ['/keeper', '/keeper/other', '/keeper/api_version', '/keepers']) {
-    assert.equal(bed.write(OpCode.setData, pathVersionBody(path, 0)).err, 'MARSHALLINGERROR');
-    bed.create(path, { data: 'mine' });
+    assert.equal(fixture.write(OpCode.setData, pathVersionBody(path, 0)).err, 'MARSHALLINGERROR');
+    fixture.create(path, { data: 'mine' });
   }
-  const read = (path: string) => bed.read(OpCode.getData, pathWatchBody(path));
+  const read = (path: string) => fixture.read(OpCode.getData, pathWatchBody(path));
   assert.equal(dataOf(read('/keeper')), '');
   assert.equal(dataOf(read('/keeper/api_version')), '4');
   assert.equal(dataOf(read('/keeper/other')), 'mine');
   assert.equal(dataOf(read('/keepers')), 'mine');
   assert.equal(read('/keeper/nothing').err, 'NONODE');
-  assert.equal(bed.write(OpCode.removeRecursive, removeBody('/keeper')).err, 'OK');
+  assert.equal(fixture.write(OpCode.removeRecursive, removeBody('/keeper')).err, 'OK');
   assert.equal(dataOf(read('/keeper/api_version')), '4');
-  assert.equal(bed.stat('/keeper'), null);
+  assert.equal(fixture.stat('/keeper'), null);
 });
 
 test('virtual znodes show the features of the leader and the location of this server', () => {
-  const bed = new StateFixture({ keeper: { availabilityZone: '' } });
+  const fixture = new StateFixture({ keeper: { availabilityZone: '' } });
   const flags = () => {
-    const r = reader(bed.read(OpCode.getData, pathWatchBody('/keeper/feature_flags')));
+    const r = reader(fixture.read(OpCode.getData, pathWatchBody('/keeper/feature_flags')));
     return decodeKeeperFeatures(r.bytes() ?? new Uint8Array(0));
   };
-  const version = () => dataOf(bed.read(OpCode.getData, pathWatchBody('/keeper/api_version')));
+  const version = () => dataOf(fixture.read(OpCode.getData, pathWatchBody('/keeper/api_version')));
   const reads = ['FILTERED_LIST', 'MULTI_READ', 'MULTI_WATCHES', 'LIST_WITH_STAT_AND_DATA'];
   assert.deepEqual([flags(), version()], [reads, '2']);
-  assert.equal(bed.state.isOrderable(OpCode.removeRecursive), false);
-  assert.equal(bed.state.isOrderable(OpCode.create), true);
-  bed.state.onLeader(true);
+  assert.equal(fixture.state.isOrderable(OpCode.removeRecursive), false);
+  assert.equal(fixture.state.isOrderable(OpCode.create), true);
+  fixture.state.onLeader(true);
   const writes = ['CHECK_NOT_EXISTS', 'CREATE_IF_NOT_EXISTS', 'REMOVE_RECURSIVE'];
   assert.deepEqual(flags(), [...reads.slice(0, 2), ...writes, ...reads.slice(2)]);
   assert.equal(version(), '4');
-  assert.equal(bed.state.isOrderable(OpCode.removeRecursive), true);
-  bed.state.onLeader(false);
+  assert.equal(fixture.state.isOrderable(OpCode.removeRecursive), true);
+  fixture.state.onLeader(false);
   assert.deepEqual([flags(), version()], [reads, '2']);
-  const zone = bed.read(OpCode.exists, pathWatchBody('/keeper/availability_zone'));
+  const zone = fixture.read(OpCode.exists, pathWatchBody('/keeper/availability_zone'));
   assert.equal(zone.err, 'NONODE');
 });
 
 test('a watch on a virtual znode is kept, even after a reconnect, and never fires', () => {
-  const bed = keeperFixture();
+  const fixture = keeperFixture();
   const watcher = new TestWatcher(1);
-  bed.state.addWatcher(watcher);
-  const read = (opcode: number, body: Body) => bed.read(opcode, body, ALICE, watcher).err;
+  fixture.state.addWatcher(watcher);
+  const read = (opcode: number, body: Body) => fixture.read(opcode, body, ALICE, watcher).err;
   const paths = ['/keeper', '/keeper/feature_flags'];
   assert.equal(read(OpCode.getData, pathWatchBody('/keeper/feature_flags', true)), 'OK');
   assert.equal(read(OpCode.getChildren, pathWatchBody('/keeper', true)), 'OK');

@@ -40,40 +40,40 @@ const IF_NOT = OpCode.createIfNotExists;
 const REMOVE = OpCode.removeRecursive;
 
 test('createIfNotExists creates a missing znode, and leaves an existing one unchanged', () => {
-  const bed = keeperFixture();
-  bed.create('/p');
-  const first = bed.prepare(IF_NOT, createBody('/p/c', { data: 'one' }));
-  const reply = bed.commit(first);
+  const fixture = keeperFixture();
+  fixture.create('/p');
+  const first = fixture.prepare(IF_NOT, createBody('/p/c', { data: 'one' }));
+  const reply = fixture.commit(first);
   assert.deepEqual([reply.err, reader(reply).string()], ['OK', '/p/c']);
   assert.equal(txnText(first.entry), '1 /p/c');
-  const before = bed.dump();
-  const second = bed.prepare(IF_NOT, createBody('/p/c', { data: 'two', flags: 1 }));
-  const again = bed.commit(second);
+  const before = fixture.dump();
+  const second = fixture.prepare(IF_NOT, createBody('/p/c', { data: 'two', flags: 1 }));
+  const again = fixture.commit(second);
   assert.deepEqual([again.err, reader(again).string()], ['OK', '/p/c']);
   assert.equal(txnText(second.entry), 'multi 13 /p/c');
-  assert.deepEqual(bed.dump(), before);
-  assert.equal(bed.state.lastProcessedZxid, second.zxid);
+  assert.deepEqual(fixture.dump(), before);
+  assert.equal(fixture.state.lastProcessedZxid, second.zxid);
 });
 
 test('createIfNotExists creates ephemerals, and sees pending changes', () => {
-  const bed = keeperFixture();
-  const first = bed.prepare(IF_NOT, createBody('/e', { flags: 1 }));
-  const second = bed.prepare(IF_NOT, createBody('/e', { flags: 1 }), BOB);
-  const gone = bed.prepare(OpCode.delete, pathVersionBody('/e', 0));
-  const third = bed.prepare(IF_NOT, createBody('/e'), BOB);
+  const fixture = keeperFixture();
+  const first = fixture.prepare(IF_NOT, createBody('/e', { flags: 1 }));
+  const second = fixture.prepare(IF_NOT, createBody('/e', { flags: 1 }), BOB);
+  const gone = fixture.prepare(OpCode.delete, pathVersionBody('/e', 0));
+  const third = fixture.prepare(IF_NOT, createBody('/e'), BOB);
   const texts = [first, second, third].map(({ entry }) => txnText(entry));
   assert.deepEqual(texts, ['1 /e', 'multi 13 /e', '1 /e']);
-  for (const one of [first, second]) assert.equal(reader(bed.commit(one)).string(), '/e');
-  assert.equal(bed.mustStat('/e').ephemeralOwnerLo, ALICE.lo);
-  for (const one of [gone, third]) assert.equal(bed.commit(one).err, 'OK');
-  assert.equal(bed.mustStat('/e').ephemeralOwnerLo, 0);
+  for (const one of [first, second]) assert.equal(reader(fixture.commit(one)).string(), '/e');
+  assert.equal(fixture.mustStat('/e').ephemeralOwnerLo, ALICE.lo);
+  for (const one of [gone, third]) assert.equal(fixture.commit(one).err, 'OK');
+  assert.equal(fixture.mustStat('/e').ephemeralOwnerLo, 0);
 });
 
 test('createIfNotExists is refused like create, whether or not the znode exists', () => {
-  const bed = keeperFixture();
-  bed.create('/closed', { acl: worldAcl(31) });
-  bed.create('/closed/c');
-  bed.write(OpCode.setACL, (w) => {
+  const fixture = keeperFixture();
+  fixture.create('/closed', { acl: worldAcl(31) });
+  fixture.create('/closed/c');
+  fixture.write(OpCode.setACL, (w) => {
     w.string('/closed');
     w.int(1);
     w.int(Perms.READ);
@@ -81,7 +81,7 @@ test('createIfNotExists is refused like create, whether or not the znode exists'
     w.string('anyone');
     w.int(-1);
   });
-  bed.create('/e', { flags: 1 });
+  fixture.create('/e', { flags: 1 });
   const rows: readonly [string | null, CreateOptions, ErrorName][] = [
     [null, {}, 'MARSHALLINGERROR'],
     ['no-slash', {}, 'BADARGUMENTS'],
@@ -98,68 +98,68 @@ test('createIfNotExists is refused like create, whether or not the znode exists'
     ['/a', { flags: 7 }, 'BADARGUMENTS'],
     ['/a', { flags: 5 }, 'UNIMPLEMENTED'],
   ];
-  const before = bed.dump();
+  const before = fixture.dump();
   for (const [path, options, code] of rows) {
-    const prepared = bed.prepare(IF_NOT, createBody(path, options));
+    const prepared = fixture.prepare(IF_NOT, createBody(path, options));
     assert.match(txnText(prepared.entry), /^error /);
-    const { err, body } = bed.commit(prepared);
+    const { err, body } = fixture.commit(prepared);
     assert.deepEqual([err, body.length], [code, 0], `${path} ${JSON.stringify(options)}`);
   }
-  assert.equal(bed.write(IF_NOT, createBody('/e'), EXPIRED).err, 'SESSIONEXPIRED');
-  assert.equal(bed.write(IF_NOT, createBody('/e'), MOVED).err, 'SESSIONMOVED');
-  assert.deepEqual(bed.dump(), before);
+  assert.equal(fixture.write(IF_NOT, createBody('/e'), EXPIRED).err, 'SESSIONEXPIRED');
+  assert.equal(fixture.write(IF_NOT, createBody('/e'), MOVED).err, 'SESSIONMOVED');
+  assert.deepEqual(fixture.dump(), before);
 });
 
 test('a request with a truncated body gets no zxid', () => {
-  const bed = keeperFixture();
+  const fixture = keeperFixture();
   for (const [opcode, body] of [
     [IF_NOT, createBody('/a', { data: 'x' })],
     [REMOVE, removeBody('/a')],
   ] as const) {
-    const request = bed.request(opcode, body);
-    assert.equal(bed.isWellFormed(request), true);
+    const request = fixture.request(opcode, body);
+    assert.equal(fixture.isWellFormed(request), true);
     for (let { end } = request; end > request.start; end--) {
-      assert.equal(bed.isWellFormed({ ...request, end: end - 1 }), false);
+      assert.equal(fixture.isWellFormed({ ...request, end: end - 1 }), false);
     }
   }
 });
 
-function plantTree(bed: StateFixture): void {
-  for (const path of ['/r', '/r/a', '/r/a/x', '/r/a/x/deep', '/r/b', '/rest']) bed.create(path);
-  bed.create('/r/e', { flags: 1 }, BOB);
-  bed.create('/r/a/n', { data: null });
+function plantTree(fixture: StateFixture): void {
+  for (const path of ['/r', '/r/a', '/r/a/x', '/r/a/x/deep', '/r/b', '/rest']) fixture.create(path);
+  fixture.create('/r/e', { flags: 1 }, BOB);
+  fixture.create('/r/a/n', { data: null });
 }
 
 test('removeRecursive is logged as deletes, children first, and leaves siblings alone', () => {
-  const bed = keeperFixture();
-  plantTree(bed);
-  const prepared = bed.prepare(REMOVE, removeBody('/r', 7));
-  const { err, body } = bed.commit(prepared);
+  const fixture = keeperFixture();
+  plantTree(fixture);
+  const prepared = fixture.prepare(REMOVE, removeBody('/r', 7));
+  const { err, body } = fixture.commit(prepared);
   assert.deepEqual([err, body.length], ['OK', 0]);
   assert.equal(
     txnText(prepared.entry),
     'multi 2 /r/e, 2 /r/b, 2 /r/a/x/deep, 2 /r/a/x, 2 /r/a/n, 2 /r/a, 2 /r',
   );
   assert.deepEqual(
-    ['/r', '/r/a/x/deep', '/r/e'].map((path) => bed.stat(path)),
+    ['/r', '/r/a/x/deep', '/r/e'].map((path) => fixture.stat(path)),
     [null, null, null],
   );
-  assert.equal(bed.mustStat('/rest').numChildren, 0);
-  assert.equal(bed.state.database.tree.ephemeralCount(BOB.hi, BOB.lo), 0);
-  assert.equal(bed.mustStat('/').pzxid, prepared.zxid);
+  assert.equal(fixture.mustStat('/rest').numChildren, 0);
+  assert.equal(fixture.state.database.tree.ephemeralCount(BOB.hi, BOB.lo), 0);
+  assert.equal(fixture.mustStat('/').pzxid, prepared.zxid);
 });
 
 test('a subtree above the znode limit of the client gives NOTEMPTY, and nothing is deleted', () => {
-  const bed = keeperFixture();
-  plantTree(bed);
-  const before = bed.dump();
+  const fixture = keeperFixture();
+  plantTree(fixture);
+  const before = fixture.dump();
   for (const nodesMax of [0, 1, 6]) {
-    const prepared = bed.prepare(REMOVE, removeBody('/r', nodesMax));
+    const prepared = fixture.prepare(REMOVE, removeBody('/r', nodesMax));
     assert.equal(txnText(prepared.entry), 'error -111');
-    assert.equal(bed.commit(prepared).err, 'NOTEMPTY');
+    assert.equal(fixture.commit(prepared).err, 'NOTEMPTY');
   }
-  assert.deepEqual(bed.dump(), before);
-  assert.equal(bed.write(REMOVE, removeBody('/r', 0xffffffff)).err, 'OK');
+  assert.deepEqual(fixture.dump(), before);
+  assert.equal(fixture.write(REMOVE, removeBody('/r', 0xffffffff)).err, 'OK');
 });
 
 test('a subtree too large for one transaction gives NOTEMPTY', () => {
@@ -168,35 +168,35 @@ test('a subtree too large for one transaction gives NOTEMPTY', () => {
     [14, 'OK'],
     [20, 'NOTEMPTY'],
   ] as const) {
-    const bed = keeperFixture({ txnBytesMax: 3400 });
-    bed.create('/r');
-    for (let index = 0; index < count; index++) bed.create(`/r/${long}${index}`);
-    assert.equal(bed.write(REMOVE, removeBody('/r')).err, err, `${count} children`);
-    assert.equal(bed.stat('/r') === null, err === 'OK');
+    const fixture = keeperFixture({ txnBytesMax: 3400 });
+    fixture.create('/r');
+    for (let index = 0; index < count; index++) fixture.create(`/r/${long}${index}`);
+    assert.equal(fixture.write(REMOVE, removeBody('/r')).err, err, `${count} children`);
+    assert.equal(fixture.stat('/r') === null, err === 'OK');
   }
 });
 
 test('removing a missing znode succeeds', () => {
-  const bed = keeperFixture();
-  bed.create('/r');
-  const before = bed.dump();
+  const fixture = keeperFixture();
+  fixture.create('/r');
+  const before = fixture.dump();
   for (const path of ['/missing', '/missing/c', '/r/c', '/r/']) {
-    const prepared = bed.prepare(REMOVE, removeBody(path));
+    const prepared = fixture.prepare(REMOVE, removeBody(path));
     assert.equal(txnText(prepared.entry), `multi 13 ${path}`);
-    assert.equal(bed.commit(prepared).err, 'OK', path);
+    assert.equal(fixture.commit(prepared).err, 'OK', path);
   }
-  assert.deepEqual(bed.dump(), before);
+  assert.deepEqual(fixture.dump(), before);
 });
 
 test('removeRecursive makes the checks of each delete, and protects built-in znodes', () => {
-  const bed = keeperFixture();
-  bed.create('/p', { acl: worldAcl(Perms.ALL) });
-  bed.create('/p/leaf', { acl: worldAcl(Perms.READ) });
-  bed.create('/q');
-  bed.create('/q/inner', { acl: worldAcl(Perms.READ | Perms.CREATE) });
-  bed.create('/q/inner/leaf');
-  bed.create('/closed', { acl: worldAcl(Perms.ALL & ~Perms.DELETE) });
-  bed.create('/closed/leaf');
+  const fixture = keeperFixture();
+  fixture.create('/p', { acl: worldAcl(Perms.ALL) });
+  fixture.create('/p/leaf', { acl: worldAcl(Perms.READ) });
+  fixture.create('/q');
+  fixture.create('/q/inner', { acl: worldAcl(Perms.READ | Perms.CREATE) });
+  fixture.create('/q/inner/leaf');
+  fixture.create('/closed', { acl: worldAcl(Perms.ALL & ~Perms.DELETE) });
+  fixture.create('/closed/leaf');
   const rows: readonly [string | null, ErrorName][] = [
     [null, 'MARSHALLINGERROR'],
     ['/', 'BADARGUMENTS'],
@@ -213,24 +213,24 @@ test('removeRecursive makes the checks of each delete, and protects built-in zno
     ['/p', 'OK'],
   ];
   for (const [path, code] of rows) {
-    assert.equal(bed.write(REMOVE, removeBody(path)).err, code, String(path));
+    assert.equal(fixture.write(REMOVE, removeBody(path)).err, code, String(path));
   }
-  assert.equal(bed.write(REMOVE, removeBody('/q'), EXPIRED).err, 'SESSIONEXPIRED');
+  assert.equal(fixture.write(REMOVE, removeBody('/q'), EXPIRED).err, 'SESSIONEXPIRED');
   const superUser = { ...ALICE, identities: [{ scheme: 'super', id: '' } satisfies Id] };
-  assert.equal(bed.write(REMOVE, removeBody('/q'), superUser).err, 'OK');
+  assert.equal(fixture.write(REMOVE, removeBody('/q'), superUser).err, 'OK');
 });
 
 test('every removed znode fires an event, and so does its parent', () => {
-  const bed = keeperFixture();
-  plantTree(bed);
+  const fixture = keeperFixture();
+  plantTree(fixture);
   const watcher = new TestWatcher(1);
-  bed.state.addWatcher(watcher);
+  fixture.state.addWatcher(watcher);
   const paths = ['/', '/r', '/r/a', '/r/a/x'];
   for (const path of paths) {
-    bed.read(OpCode.getChildren, pathWatchBody(path, true), ALICE, watcher);
+    fixture.read(OpCode.getChildren, pathWatchBody(path, true), ALICE, watcher);
   }
-  const prepared = bed.prepare(REMOVE, removeBody('/r'));
-  bed.commit(prepared);
+  const prepared = fixture.prepare(REMOVE, removeBody('/r'));
+  fixture.commit(prepared);
   const { zxid } = prepared;
   assert.deepEqual(
     watcher.take(),
@@ -253,17 +253,17 @@ const growth = fc.array(
 
 type Growth = typeof growth extends fc.Arbitrary<infer T> ? T : never;
 
-function grow(bed: StateFixture, steps: Growth): void {
+function grow(fixture: StateFixture, steps: Growth): void {
   for (const { path, kind, acl, flags } of steps) {
-    if (kind === 'create') bed.write(OpCode.create, createBody(path, { acl, flags }));
-    else if (kind === 'set') bed.write(OpCode.setData, setDataBody(path, 'x'));
-    else bed.write(OpCode.delete, pathVersionBody(path, -1));
+    if (kind === 'create') fixture.write(OpCode.create, createBody(path, { acl, flags }));
+    else if (kind === 'set') fixture.write(OpCode.setData, setDataBody(path, 'x'));
+    else fixture.write(OpCode.delete, pathVersionBody(path, -1));
   }
 }
 
 /** What a client of Apache would send: the deletes that it takes, from what it sees. */
-function deletesOf(bed: StateFixture, root: string): MultiOp[] {
-  const { nodes } = bed.state.database.tree;
+function deletesOf(fixture: StateFixture, root: string): MultiOp[] {
+  const { nodes } = fixture.state.database.tree;
   const ref = nodes.find(root);
   const ops: MultiOp[] = [];
   if (ref === 0) return ops;
@@ -295,15 +295,15 @@ test('removeRecursive equals a multi of the deletes, and does nothing if that fa
 
 test('no transaction has a Keeper opcode as its type', () => {
   for (const type of [OpCode.checkNotExists, IF_NOT, REMOVE, OpCode.filteredList]) {
-    const bed = keeperFixture();
-    bed.create('/n');
+    const fixture = keeperFixture();
+    fixture.create('/n');
     const w = new JuteWriter();
     const header = { clientHi: 1, clientLo: 2, cxid: 1, zxid: 2, timeMs: 5, type };
     writeTxnHeader(w, header);
     const body: Body = type === IF_NOT ? createBody('/m') : pathVersionBody('/n', 9);
     body(w);
-    const result = bed.apply({ entry: w.toBytes() });
+    const result = fixture.apply({ entry: w.toBytes() });
     assert.equal(result.isMalformed, true, String(type));
-    assert.equal(bed.state.lastProcessedZxid, 1);
+    assert.equal(fixture.state.lastProcessedZxid, 1);
   }
 });

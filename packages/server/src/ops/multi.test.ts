@@ -83,10 +83,10 @@ function txnOf(entry: Uint8Array): { type: number; subs: string[]; hasDigest: bo
 }
 
 test('the operations of a multi see each other, share zxid and time, and reply in order', () => {
-  const bed = new StateFixture({ extendedTypes: true });
-  bed.create('/p');
+  const fixture = new StateFixture({ extendedTypes: true });
+  fixture.create('/p');
   const ttl = { path: '/p/t', data: null, acl: OPEN, flags: 5, ttlMs: 9 };
-  const prepared = bed.prepare(
+  const prepared = fixture.prepare(
     OpCode.multi,
     multiBody([
       createOp('/p/a'),
@@ -100,7 +100,7 @@ test('the operations of a multi see each other, share zxid and time, and reply i
       deleteOp('/p/a/b', 0),
     ]),
   );
-  assert.deepEqual(results(bed.commit(prepared)), [
+  assert.deepEqual(results(fixture.commit(prepared)), [
     '1 /p/a',
     '13',
     '15 /p/a/b',
@@ -116,20 +116,20 @@ test('the operations of a multi see each other, share zxid and time, and reply i
     subs: ['1', '13', '1', '1', '1', '19', '21', '5', '2'],
     hasDigest: true,
   });
-  const stat = bed.mustStat('/p/a');
+  const stat = fixture.mustStat('/p/a');
   assert.deepEqual([stat.czxid, stat.mzxid, stat.pzxid, stat.version], [2, 2, 2, 1]);
   assert.equal(stat.ctimeMs, stat.mtimeMs);
 });
 
 test('the Stat in a result is the state right after that operation', () => {
-  const bed = new StateFixture();
-  bed.create('/n');
-  const reply = bed.write(OpCode.multi, multiBody([setOp('/n', 'a'), setOp('/n', 'bcd')]));
+  const fixture = new StateFixture();
+  fixture.create('/n');
+  const reply = fixture.write(OpCode.multi, multiBody([setOp('/n', 'a'), setOp('/n', 'bcd')]));
   const [first, second] = readMultiResponse(reader(reply)) ?? [];
   assert.ok(first?.type === OpCode.setData && second?.type === OpCode.setData);
   assert.deepEqual([first.stat.version, first.stat.dataLength], [1, 1]);
   assert.deepEqual([second.stat.version, second.stat.dataLength], [2, 3]);
-  const again = bed.apply(bed.prepare(OpCode.multi, multiBody([setOp('/n', 'a')])));
+  const again = fixture.apply(fixture.prepare(OpCode.multi, multiBody([setOp('/n', 'a')])));
   assert.equal(again.stats.position, STAT_BYTES, 'the Stats of earlier multis are dropped');
 });
 
@@ -142,16 +142,16 @@ test('trap 14: a refused multi has header OK, changes nothing, and consumes a zx
     [setOp('/zookeeper/config', 'x'), ErrorCode.NOAUTH],
   ];
   for (const [fault, err] of faults) {
-    const bed = new StateFixture();
-    for (const path of ['/a', '/p', '/p/c']) bed.create(path);
-    const before = bed.dump();
+    const fixture = new StateFixture();
+    for (const path of ['/a', '/p', '/p/c']) fixture.create(path);
+    const before = fixture.dump();
     const ops = [deleteOp('/a'), fault, createOp('/c'), createOp('/d')];
-    const prepared = bed.prepare(OpCode.multi, multiBody(ops));
+    const prepared = fixture.prepare(OpCode.multi, multiBody(ops));
     assert.equal(prepared.code, err);
     const shown = ['error 0', `error ${err}`, 'error -2', 'error -2'];
-    assert.deepEqual(results(bed.commit(prepared)), shown);
-    assert.deepEqual(bed.dump(), before);
-    assert.equal(bed.state.lastProcessedZxid, 4);
+    assert.deepEqual(results(fixture.commit(prepared)), shown);
+    assert.deepEqual(fixture.dump(), before);
+    assert.equal(fixture.state.lastProcessedZxid, 4);
     const logged = `error ${(err >>> 0).toString(16)}`;
     assert.deepEqual(txnOf(prepared.entry), {
       type: OpCode.multi,
@@ -162,9 +162,9 @@ test('trap 14: a refused multi has header OK, changes nothing, and consumes a zx
 });
 
 test('the reply to a failed multi matches the golden bytes', () => {
-  const bed = new StateFixture();
-  bed.create('/a');
-  const reply = bed.write(OpCode.multi, multiBody([deleteOp('/a'), checkOp('/b', 0)]));
+  const fixture = new StateFixture();
+  fixture.create('/a');
+  const reply = fixture.write(OpCode.multi, multiBody([deleteOp('/a'), checkOp('/b', 0)]));
   assert.equal(
     bytesToHex(reply.body),
     'ffffffff 00 00000000 00000000 ffffffff 00 ffffff9b ffffff9b ffffffff 01 ffffffff'
@@ -174,10 +174,10 @@ test('the reply to a failed multi matches the golden bytes', () => {
 });
 
 test('a refused multi discards its own pending changes, but not earlier ones', () => {
-  const bed = new StateFixture();
-  bed.create('/s');
-  const first = bed.prepare(OpCode.create, createBody('/s/n', { flags: 2 }));
-  const refused = bed.prepare(
+  const fixture = new StateFixture();
+  fixture.create('/s');
+  const first = fixture.prepare(OpCode.create, createBody('/s/n', { flags: 2 }));
+  const refused = fixture.prepare(
     OpCode.multi,
     multiBody([
       createOp('/s/n', 2),
@@ -187,54 +187,54 @@ test('a refused multi discards its own pending changes, but not earlier ones', (
       checkOp('/nowhere'),
     ]),
   );
-  const last = bed.prepare(OpCode.create, createBody('/s/n', { flags: 2 }));
-  const set = bed.prepare(OpCode.setData, setDataBody('/s', 'y', 0));
-  const twice = bed.prepare(OpCode.create, createBody('/s/n0000000000'));
-  assert.equal(reader(bed.commit(first)).string(), '/s/n0000000000');
-  assert.deepEqual(results(bed.commit(refused)).at(-1), 'error -101');
-  assert.equal(reader(bed.commit(last)).string(), '/s/n0000000001');
-  assert.equal(bed.commit(set).err, 'OK');
-  assert.equal(bed.commit(twice).err, 'NODEEXISTS');
-  assert.equal(bed.state.pendingCount, 0);
+  const last = fixture.prepare(OpCode.create, createBody('/s/n', { flags: 2 }));
+  const set = fixture.prepare(OpCode.setData, setDataBody('/s', 'y', 0));
+  const twice = fixture.prepare(OpCode.create, createBody('/s/n0000000000'));
+  assert.equal(reader(fixture.commit(first)).string(), '/s/n0000000000');
+  assert.deepEqual(results(fixture.commit(refused)).at(-1), 'error -101');
+  assert.equal(reader(fixture.commit(last)).string(), '/s/n0000000001');
+  assert.equal(fixture.commit(set).err, 'OK');
+  assert.equal(fixture.commit(twice).err, 'NODEEXISTS');
+  assert.equal(fixture.state.pendingCount, 0);
 });
 
 test('a multi that sets znode A, then B, then A has the digest of the last data', () => {
-  const bed = new StateFixture();
-  bed.create('/a');
-  bed.create('/b');
+  const fixture = new StateFixture();
+  fixture.create('/a');
+  fixture.create('/b');
   const ops = [setOp('/a', 'first'), setOp('/b', 'between'), setOp('/a', 'last')];
-  bed.commit(bed.prepare(OpCode.multi, multiBody(ops)));
-  bed.commit(bed.prepare(OpCode.setACL, setAclBody('/a', OPEN)));
-  assert.equal(bed.state.digestMismatchCount, 0);
+  fixture.commit(fixture.prepare(OpCode.multi, multiBody(ops)));
+  fixture.commit(fixture.prepare(OpCode.setACL, setAclBody('/a', OPEN)));
+  assert.equal(fixture.state.digestMismatchCount, 0);
 });
 
 test('an empty multi succeeds and is logged as a transaction', () => {
-  const bed = new StateFixture();
-  const prepared = bed.prepare(OpCode.multi, multiBody([]), EXPIRED);
-  assert.deepEqual(results(bed.commit(prepared)), []);
+  const fixture = new StateFixture();
+  const prepared = fixture.prepare(OpCode.multi, multiBody([]), EXPIRED);
+  assert.deepEqual(results(fixture.commit(prepared)), []);
   assert.deepEqual(txnOf(prepared.entry), { type: OpCode.multi, subs: [], hasDigest: true });
 });
 
 test('a multi of a moved session fails as a whole with SESSIONMOVED', () => {
-  const bed = new StateFixture();
-  const reply = bed.write(OpCode.multi, multiBody([createOp('/a'), createOp('/b')]), MOVED);
+  const fixture = new StateFixture();
+  const reply = fixture.write(OpCode.multi, multiBody([createOp('/a'), createOp('/b')]), MOVED);
   assert.deepEqual([reply.err, reply.body.length], ['SESSIONMOVED', 0]);
-  const expired = bed.write(OpCode.multi, multiBody([createOp('/a'), createOp('/b')]), EXPIRED);
+  const expired = fixture.write(OpCode.multi, multiBody([createOp('/a'), createOp('/b')]), EXPIRED);
   assert.deepEqual(results(expired), ['error -112', 'error -2']);
 });
 
 test('TTL without extended types fails only its own operation', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const request = { path: '/t', data: null, acl: OPEN, flags: 5, ttlMs: 9 };
-  const reply = bed.write(OpCode.multi, multiBody([{ type: OpCode.createTTL, request }]));
+  const reply = fixture.write(OpCode.multi, multiBody([{ type: OpCode.createTTL, request }]));
   assert.deepEqual(results(reply), ['error -6']);
 });
 
 test('createTTL without a TTL mode is a plain create inside a multi', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const request = { path: '/t', data: null, acl: OPEN, flags: 0, ttlMs: 9 };
-  const prepared = bed.prepare(OpCode.multi, multiBody([{ type: OpCode.createTTL, request }]));
-  assert.deepEqual(results(bed.commit(prepared)), ['1 /t']);
+  const prepared = fixture.prepare(OpCode.multi, multiBody([{ type: OpCode.createTTL, request }]));
+  assert.deepEqual(results(fixture.commit(prepared)), ['1 /t']);
   assert.deepEqual(txnOf(prepared.entry).subs, ['1']);
 });
 
@@ -280,72 +280,72 @@ const UNDECODABLE: readonly [string, Body, boolean][] = [
 
 test('one undecodable operation makes the whole multi undecodable', () => {
   for (const [name, body, logged] of UNDECODABLE) {
-    const bed = new StateFixture();
-    bed.create('/kept');
+    const fixture = new StateFixture();
+    fixture.create('/kept');
     const whole: Body = (w) => {
       writeMultiHeader(w, { type: OpCode.delete, done: false, err: -1 });
       pathVersionBody('/kept', -1)(w);
       body(w);
     };
-    assert.equal(bed.isWellFormed(bed.request(OpCode.multi, whole)), logged, name);
-    const prepared = bed.prepare(OpCode.multi, whole);
+    assert.equal(fixture.isWellFormed(fixture.request(OpCode.multi, whole)), logged, name);
+    const prepared = fixture.prepare(OpCode.multi, whole);
     assert.deepEqual(txnOf(prepared.entry).type, OpCode.error, name);
-    assert.equal(bed.commit(prepared).err, 'MARSHALLINGERROR', name);
-    assert.ok(bed.stat('/kept') !== null, name);
-    assert.equal(bed.state.pendingCount, 0, name);
+    assert.equal(fixture.commit(prepared).err, 'MARSHALLINGERROR', name);
+    assert.ok(fixture.stat('/kept') !== null, name);
+    assert.equal(fixture.state.pendingCount, 0, name);
   }
 });
 
 test('a null ACL id fails the whole multi, not just one operation', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const acl = [{ perms: 31, scheme: 'world', id: null }];
   const ops: MultiOp[] = [
     createOp('/a'),
     { type: OpCode.create, request: { path: '/b', data: null, acl, flags: 0 } },
   ];
-  const prepared = bed.prepare(OpCode.multi, multiBody(ops));
+  const prepared = fixture.prepare(OpCode.multi, multiBody(ops));
   assert.deepEqual(txnOf(prepared.entry).type, OpCode.error);
-  assert.equal(bed.state.pendingCount, 0);
-  assert.equal(bed.commit(prepared).err, 'MARSHALLINGERROR');
-  assert.equal(bed.stat('/a'), null);
+  assert.equal(fixture.state.pendingCount, 0);
+  assert.equal(fixture.commit(prepared).err, 'MARSHALLINGERROR');
+  assert.equal(fixture.stat('/a'), null);
 });
 
 test('a multi of only reads is refused with a zxid, whatever bytes follow them', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const reads = rawMulti(OpCode.getData, readBody('/a'));
-  assert.equal(bed.isWellFormed(bed.request(OpCode.multi, reads)), true);
-  assert.equal(bed.write(OpCode.multi, reads).err, 'MARSHALLINGERROR');
+  assert.equal(fixture.isWellFormed(fixture.request(OpCode.multi, reads)), true);
+  assert.equal(fixture.write(OpCode.multi, reads).err, 'MARSHALLINGERROR');
   const mixed: Body = (w) => {
     rawMulti(OpCode.getData, readBody('/a'), false)(w);
     rawMulti(OpCode.create, createBody('/b', { acl: null }))(w);
   };
-  assert.equal(bed.isWellFormed(bed.request(OpCode.multi, mixed)), false);
+  assert.equal(fixture.isWellFormed(fixture.request(OpCode.multi, mixed)), false);
 });
 
 test('decoding stops at the first header with the done flag, ignoring its other fields', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const body: Body = (w) => {
     writeMultiHeader(w, { type: OpCode.create, done: false, err: -1 });
     createBody('/a')(w);
     writeMultiHeader(w, { type: OpCode.setACL, done: true, err: 44 });
     w.string('rubbish');
   };
-  assert.deepEqual(results(bed.write(OpCode.multi, body)), ['1 /a']);
+  assert.deepEqual(results(fixture.write(OpCode.multi, body)), ['1 /a']);
 });
 
 test('a multi that would be too long to log is refused', () => {
-  const bed = new StateFixture({ txnBytesMax: 3084 });
-  bed.create('/n');
+  const fixture = new StateFixture({ txnBytesMax: 3084 });
+  fixture.create('/n');
   const long = 'x'.repeat(1400);
   const ops = [setOp('/n', long), setOp('/n', long), setOp('/n', long)];
-  const prepared = bed.prepare(OpCode.multi, multiBody(ops));
+  const prepared = fixture.prepare(OpCode.multi, multiBody(ops));
   assert.ok(prepared.entry.length < 3084);
-  assert.equal(bed.commit(prepared).err, 'MARSHALLINGERROR');
-  assert.equal(bed.data('/n'), '');
+  assert.equal(fixture.commit(prepared).err, 'MARSHALLINGERROR');
+  assert.equal(fixture.data('/n'), '');
 });
 
 test('a failed multi whose results are too long to log is logged as a plain error', () => {
-  const bed = new StateFixture({ txnBytesMax: 3084 });
+  const fixture = new StateFixture({ txnBytesMax: 3084 });
   const identities = Array.from({ length: 90 }, (_, index) => {
     return { scheme: 'digest', id: `user-${index}:hash` };
   });
@@ -355,29 +355,29 @@ test('a failed multi whose results are too long to log is logged as a plain erro
     { type: OpCode.create, request: { path: '/a', data: null, acl, flags: 0 } },
     ...Array.from({ length: 50 }, () => deleteOp('/missing')),
   ];
-  const prepared = bed.prepare(OpCode.multi, multiBody(ops), { ...ALICE, identities });
+  const prepared = fixture.prepare(OpCode.multi, multiBody(ops), { ...ALICE, identities });
   assert.deepEqual(txnOf(prepared.entry).type, OpCode.error);
-  assert.equal(bed.commit(prepared).err, 'MARSHALLINGERROR');
-  const few = bed.prepare(OpCode.multi, multiBody(ops.slice(0, 2)), { ...ALICE, identities });
-  assert.deepEqual(results(bed.commit(few)), ['error 0', 'error -101']);
+  assert.equal(fixture.commit(prepared).err, 'MARSHALLINGERROR');
+  const few = fixture.prepare(OpCode.multi, multiBody(ops.slice(0, 2)), { ...ALICE, identities });
+  assert.deepEqual(results(fixture.commit(few)), ['error 0', 'error -101']);
 });
 
 test('a create2 that another leader logged inside a multi is applied', () => {
-  const bed = new StateFixture();
-  const prepared = bed.prepare(OpCode.multi, multiBody([createOp('/a', 0, OpCode.create2)]));
+  const fixture = new StateFixture();
+  const prepared = fixture.prepare(OpCode.multi, multiBody([createOp('/a', 0, OpCode.create2)]));
   const entry = prepared.entry.slice();
   assert.equal(entry[32 + 4 + 3], OpCode.create);
   entry[32 + 4 + 3] = OpCode.create2;
-  const result = bed.apply({ entry });
+  const result = fixture.apply({ entry });
   assert.deepEqual([result.isMalformed, result.code], [false, ErrorCode.OK]);
-  assert.equal(bed.mustStat('/a').czxid, 1);
+  assert.equal(fixture.mustStat('/a').czxid, 1);
 });
 
 test('a multi that sets znode A, then B, then A keeps the digest correct', () => {
-  const bed = new StateFixture();
-  bed.create('/a');
+  const fixture = new StateFixture();
+  fixture.create('/a');
   const ops = [setOp('/a', 'first'), createOp('/b', 0, OpCode.create), setOp('/a', 'second')];
-  // The bed compares the digest of the tree with the one that was foretold.
-  assert.equal(bed.write(OpCode.multi, multiBody(ops)).err, 'OK');
-  assert.equal(bed.mustStat('/a').version, 2);
+  // The fixture compares the digest of the tree with the one that was foretold.
+  assert.equal(fixture.write(OpCode.multi, multiBody(ops)).err, 'OK');
+  assert.equal(fixture.mustStat('/a').version, 2);
 });

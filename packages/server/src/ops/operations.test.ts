@@ -43,10 +43,10 @@ const OF_THE_PEER: readonly OperationFacts[] = PEER_OPERATIONS;
 const ABOUT_THE_TREE = FACTS.filter((facts) => !OF_THE_PEER.includes(facts));
 
 /** The code by which the operation answers. What stands in a multi only is asked for in one. */
-function answerOf(bed: StateFixture, facts: OperationFacts, body: Body): ErrorName {
+function answerOf(fixture: StateFixture, facts: OperationFacts, body: Body): ErrorName {
   const { opcode } = facts;
   if ('admission' in facts && facts.admission === 'sub') {
-    const reply = bed.write(OpCode.multi, (w) => {
+    const reply = fixture.write(OpCode.multi, (w) => {
       writeMultiHeader(w, { type: opcode, done: false, err: -1 });
       body(w);
       writeMultiEnd(w);
@@ -54,9 +54,9 @@ function answerOf(bed: StateFixture, facts: OperationFacts, body: Body): ErrorNa
     const [result] = readMultiResponse(reader(reply)) ?? [];
     return errorName(result?.type === OpCode.error ? result.err : ErrorCode.OK) as ErrorName;
   }
-  const reply = bed.state.operations.isWrite(opcode)
-    ? bed.write(opcode, body)
-    : bed.read(opcode, body);
+  const reply = fixture.state.operations.isWrite(opcode)
+    ? fixture.write(opcode, body)
+    : fixture.read(opcode, body);
   return reply.err as ErrorName;
 }
 
@@ -98,25 +98,25 @@ function about(opcode: number, path: string): Body {
 
 /** In which every refusal but those of the configuration can be had. */
 function bedWithAll(options: Partial<StateOptions> = {}): StateFixture {
-  const bed = keeperFixture({ enforceQuota: true, extendedTypes: true, ...options });
-  bed.create('/open', { data: '12345' });
-  bed.create('/open/child');
-  bed.create('/shut');
-  bed.create('/shut/child');
-  bed.create('/e', { flags: CreateMode.EPHEMERAL });
-  bed.create('/zookeeper/quota/open');
+  const fixture = keeperFixture({ enforceQuota: true, extendedTypes: true, ...options });
+  fixture.create('/open', { data: '12345' });
+  fixture.create('/open/child');
+  fixture.create('/shut');
+  fixture.create('/shut/child');
+  fixture.create('/e', { flags: CreateMode.EPHEMERAL });
+  fixture.create('/zookeeper/quota/open');
   const limits = 'byteHardLimit=5,countHardLimit=2';
-  bed.create('/zookeeper/quota/open/zookeeper_limits', { data: limits });
-  bed.create('/zookeeper/quota/open/zookeeper_stats');
-  for (const path of ['/shut/child', '/shut']) setAcl(bed, path, 0);
-  return bed;
+  fixture.create('/zookeeper/quota/open/zookeeper_limits', { data: limits });
+  fixture.create('/zookeeper/quota/open/zookeeper_stats');
+  for (const path of ['/shut/child', '/shut']) setAcl(fixture, path, 0);
+  return fixture;
 }
 
-function setAcl(bed: StateFixture, path: string, perms: number): void {
-  assert.equal(bed.state.database.tree.setAcl(path, worldAcl(perms), 7), ErrorCode.OK);
+function setAcl(fixture: StateFixture, path: string, perms: number): void {
+  assert.equal(fixture.state.database.tree.setAcl(path, worldAcl(perms), 7), ErrorCode.OK);
 }
 
-type Refusal = readonly [code: ErrorName, body: Body, bed?: () => StateFixture];
+type Refusal = readonly [code: ErrorName, body: Body, fixture?: () => StateFixture];
 
 const atChild: readonly OpName[] = ['delete', 'removeRecursive'];
 const CREATES: readonly OpName[] = [
@@ -155,9 +155,9 @@ function createRefusals(name: OpName): Refusal[] {
 /** Of a server that may be reconfigured, judged so. */
 function reconfigRefusals(): Refusal[] {
   const evaluated = (code: ErrorCode) => (): StateFixture => {
-    const bed = bedWithAll({ reconfigEnabled: true });
-    bed.state.database.reconfigValidator = () => ({ code, text: '' });
-    return bed;
+    const fixture = bedWithAll({ reconfigEnabled: true });
+    fixture.state.database.reconfigValidator = () => ({ code, text: '' });
+    return fixture;
   };
   const codes = ['RECONFIGINPROGRESS', 'BADVERSION', 'BADARGUMENTS', 'NEWCONFIGNOQUORUM'] as const;
   return [
@@ -219,13 +219,13 @@ test('every operation requires exactly the permission that it declares', () => {
     const judgedPath = on === 'znode' ? '/p/n' : on === 'parent' ? '/p' : CONFIG_PATH;
     const isNew = CREATES.includes(opName(opcode) as OpName);
     const answer = (granted: number): ErrorName => {
-      const bed = keeperFixture({ extendedTypes: true, reconfigEnabled: true });
-      bed.state.database.reconfigValidator = () => ({ code: ErrorCode.OK, text: 'x' });
-      bed.create('/p');
-      bed.create('/p/n');
-      for (const path of ['/p', '/p/n', CONFIG_PATH]) setAcl(bed, path, 0);
-      setAcl(bed, judgedPath, granted);
-      return answerOf(bed, facts, about(opcode, isNew ? '/p/new' : '/p/n'));
+      const fixture = keeperFixture({ extendedTypes: true, reconfigEnabled: true });
+      fixture.state.database.reconfigValidator = () => ({ code: ErrorCode.OK, text: 'x' });
+      fixture.create('/p');
+      fixture.create('/p/n');
+      for (const path of ['/p', '/p/n', CONFIG_PATH]) setAcl(fixture, path, 0);
+      setAcl(fixture, judgedPath, granted);
+      return answerOf(fixture, facts, about(opcode, isNew ? '/p/new' : '/p/n'));
     };
     const name = opName(opcode);
     assert.equal(answer(Perms.ALL & ~perms), 'NOAUTH', name);
@@ -239,20 +239,20 @@ test('requests and replies use the records named in the table of operations', ()
   for (const facts of ABOUT_THE_TREE) {
     const { opcode } = facts;
     if (ABOUT[opName(opcode) as OpName] === undefined) continue;
-    const bed = keeperFixture({ extendedTypes: true, reconfigEnabled: true });
-    bed.state.database.reconfigValidator = () => ({ code: ErrorCode.OK, text: 'x' });
-    bed.create('/p');
-    bed.create('/c', { opcode: OpCode.createContainer });
-    setAcl(bed, CONFIG_PATH, Perms.ALL);
+    const fixture = keeperFixture({ extendedTypes: true, reconfigEnabled: true });
+    fixture.state.database.reconfigValidator = () => ({ code: ErrorCode.OK, text: 'x' });
+    fixture.create('/p');
+    fixture.create('/c', { opcode: OpCode.createContainer });
+    setAcl(fixture, CONFIG_PATH, Perms.ALL);
     const isNew = CREATES.includes(opName(opcode) as OpName) || opcode === OpCode.checkNotExists;
     const body = about(opcode, isNew ? '/new' : opcode === OpCode.deleteContainer ? '/c' : '/p');
-    const { buffer, start, end } = bed.request(opcode, body);
+    const { buffer, start, end } = fixture.request(opcode, body);
     checkBody(opcode, 'request', new JuteReader().reset(buffer, start, end));
     // What stands in a multi only has no reply of its own.
     if ('admission' in facts && facts.admission === 'sub') continue;
-    const reply = bed.state.operations.isWrite(opcode)
-      ? bed.write(opcode, body)
-      : bed.read(opcode, body);
+    const reply = fixture.state.operations.isWrite(opcode)
+      ? fixture.write(opcode, body)
+      : fixture.read(opcode, body);
     assert.equal(reply.err, 'OK', opName(opcode));
     checkBody(opcode, 'reply', reader(reply));
   }

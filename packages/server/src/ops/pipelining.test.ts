@@ -182,18 +182,18 @@ interface Outcome {
 
 /** Sessions that have asked to close are expired from then on, as the session tracker says. */
 class Driver {
-  readonly bed = new StateFixture({ extendedTypes: true });
+  readonly fixture = new StateFixture({ extendedTypes: true });
   readonly outcomes: Outcome[] = [];
   readonly #queue: Prepared[] = [];
   readonly #closed = new Set<number>();
 
   constructor() {
-    setQuotas(this.bed);
+    setQuotas(this.fixture);
   }
 
   prepare({ opcode, body, who }: Step): void {
     const error = this.#closed.has(who) ? ErrorCode.SESSIONEXPIRED : ErrorCode.OK;
-    this.#queue.push(this.bed.prepare(opcode, body, { ...AUTHENTICATED[who], error }));
+    this.#queue.push(this.fixture.prepare(opcode, body, { ...AUTHENTICATED[who], error }));
     if (opcode === OpCode.closeSession) this.#closed.add(who);
     if (opcode === OpCode.createSession) this.#closed.delete(who);
   }
@@ -202,7 +202,7 @@ class Driver {
     for (let count = 0; count < countMax; count++) {
       const prepared = this.#queue.shift();
       if (prepared === undefined) return;
-      const { err, body } = this.bed.commit(prepared);
+      const { err, body } = this.fixture.commit(prepared);
       this.outcomes.push({
         entry: bytesToHex(prepared.entry),
         reply: `${err} ${bytesToHex(body)}`,
@@ -211,10 +211,10 @@ class Driver {
   }
 }
 
-function setQuotas(bed: StateFixture): void {
-  bed.create('/zookeeper/quota/a');
-  bed.create('/zookeeper/quota/a/zookeeper_limits', { data: 'count=5,bytes=5' });
-  bed.create('/zookeeper/quota/a/zookeeper_stats');
+function setQuotas(fixture: StateFixture): void {
+  fixture.create('/zookeeper/quota/a');
+  fixture.create('/zookeeper/quota/a/zookeeper_limits', { data: 'count=5,bytes=5' });
+  fixture.create('/zookeeper/quota/a/zookeeper_stats');
 }
 
 test('pipelining changes nothing, and the transactions alone rebuild the tree', () => {
@@ -230,16 +230,16 @@ test('pipelining changes nothing, and the transactions alone rebuild the tree', 
       }
       pipelined.apply(steps.length);
       assert.deepEqual(pipelined.outcomes, alone.outcomes);
-      assert.deepEqual(pipelined.bed.dump(), alone.bed.dump());
-      assert.deepEqual(pipelined.bed.state.digest(), alone.bed.state.digest());
-      assert.equal(pipelined.bed.state.pendingCount, 0);
+      assert.deepEqual(pipelined.fixture.dump(), alone.fixture.dump());
+      assert.deepEqual(pipelined.fixture.state.digest(), alone.fixture.state.digest());
+      assert.equal(pipelined.fixture.state.pendingCount, 0);
       const replayed = new StateFixture({ extendedTypes: true });
-      for (const entry of pipelined.bed.entries) {
+      for (const entry of pipelined.fixture.entries) {
         assert.equal(replayed.state.replay(entry, 0, entry.length).isMalformed, false);
       }
       assert.equal(replayed.state.digestMismatchCount, 0);
-      assert.deepEqual(replayed.state.digest(), alone.bed.state.digest());
-      assert.deepEqual(replayed.dump(), alone.bed.dump());
+      assert.deepEqual(replayed.state.digest(), alone.fixture.state.digest());
+      assert.deepEqual(replayed.dump(), alone.fixture.dump());
     }),
     { numRuns: RUNS },
   );
@@ -259,22 +259,24 @@ test('the generated steps of the pipelining test succeed often enough to be mean
 });
 
 test('a pipeline that is never empty still drops applied changes', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const lag = 7;
   const paths = ['/a', '/b', '/c'];
-  for (const one of paths) bed.create(one);
+  for (const one of paths) fixture.create(one);
   const queue: Prepared[] = [];
   for (let round = 0; round < 5000; round++) {
     const at = paths[round % paths.length] ?? '';
-    queue.push(bed.prepare(OpCode.setData, setDataBody(at, String(round), Math.floor(round / 3))));
+    queue.push(
+      fixture.prepare(OpCode.setData, setDataBody(at, String(round), Math.floor(round / 3))),
+    );
     const oldest = queue.length > lag ? queue.shift() : undefined;
-    if (oldest !== undefined) assert.equal(bed.commit(oldest).err, 'OK');
-    assert.ok(bed.state.pendingCount <= paths.length);
+    if (oldest !== undefined) assert.equal(fixture.commit(oldest).err, 'OK');
+    assert.ok(fixture.state.pendingCount <= paths.length);
   }
-  for (const one of queue) assert.equal(bed.commit(one).err, 'OK');
-  assert.equal(bed.state.pendingCount, 0);
+  for (const one of queue) assert.equal(fixture.commit(one).err, 'OK');
+  assert.equal(fixture.state.pendingCount, 0);
   assert.deepEqual(
-    paths.map((one) => bed.mustStat(one).version),
+    paths.map((one) => fixture.mustStat(one).version),
     [1667, 1667, 1666],
   );
 });

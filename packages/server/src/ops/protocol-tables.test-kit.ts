@@ -26,45 +26,57 @@ import type { OperationFacts } from './operation-facts.ts';
 /** For each operation, a test file under packages/server/src and the name of a test in it. */
 export const OPERATION_TESTS: Readonly<Record<OpName, readonly [file: string, name: string]>> = {
   notification: ['ops/watches.test.ts', 'events of one change come in the order of the protocol'],
-  create: ['ops/create.test.ts', 'the first check of create that fails decides the code'],
-  delete: ['ops/delete.test.ts', 'the first check of delete that fails decides the code'],
-  exists: ['ops/reads.test.ts', 'the first check of a read that fails decides the code'],
-  getData: ['ops/reads.test.ts', 'exists and getData give the Stat, getData the data as it is'],
-  setData: ['ops/delete.test.ts', 'the first check of setData that fails decides the code'],
+  create: ['ops/create.test.ts', 'create returns the error code of the first failed check'],
+  delete: ['ops/delete.test.ts', 'delete returns the error code of the first failed check'],
+  exists: ['ops/reads.test.ts', 'a read returns the error code of the first failed check'],
+  getData: [
+    'ops/reads.test.ts',
+    'exists and getData return the Stat, and getData also returns the data unchanged',
+  ],
+  setData: ['ops/delete.test.ts', 'setData returns the error code of the first failed check'],
   getACL: ['ops/reads.test.ts', 'getACL needs READ or ADMIN'],
-  setACL: ['ops/delete.test.ts', 'the first check of setACL that fails decides the code'],
+  setACL: ['ops/delete.test.ts', 'setACL returns the error code of the first failed check'],
   getChildren: [
     'ops/reads.test.ts',
-    'getChildren gives bare names, getChildren2 the Stat as well, neither a null vector',
+    'getChildren returns names and never a null vector, and getChildren2 adds the Stat',
   ],
-  sync: [
-    'peer/clients/reply-forms.test.ts',
-    'trap 54: sync asks nothing of its path, but that there is one',
-  ],
+  sync: ['peer/clients/reply-forms.test.ts', 'trap 54: sync accepts any path except null'],
   ping: [
     'peer/clients/requests.test.ts',
-    'is answered with xid -2 whatever its own was, and keeps the session alive',
+    'is answered with xid -2 regardless of its own xid, and keeps the session alive',
   ],
-  getChildren2: ['ops/reads.test.ts', 'the first check of a read that fails decides the code'],
-  check: ['ops/delete.test.ts', 'the first check of check that fails decides the code'],
+  getChildren2: ['ops/reads.test.ts', 'a read returns the error code of the first failed check'],
+  check: [
+    'ops/delete.test.ts',
+    'the check operation returns the error code of the first failed validation',
+  ],
   multi: [
     'ops/multi.test.ts',
-    'the operations of a multi see each other, share zxid and time, and answer in order',
+    'the operations of a multi see each other, share zxid and time, and reply in order',
   ],
-  create2: ['ops/create.test.ts', 'create replies with the path, its kin with path and Stat'],
-  reconfig: ['ops/reconfig.test.ts', 'changes the znode of the configuration, and answers with it'],
-  checkWatches: ['ops/watches.test.ts', 'checkWatches and removeWatches know the five types'],
+  create2: [
+    'ops/create.test.ts',
+    'create returns the path, and create2 and createContainer also return the Stat',
+  ],
+  reconfig: [
+    'ops/reconfig.test.ts',
+    'updates the configuration znode, and returns its data and Stat',
+  ],
+  checkWatches: [
+    'ops/watches.test.ts',
+    'checkWatches and removeWatches support all five watcher types',
+  ],
   removeWatches: [
     'ops/watches.test.ts',
-    'trap 52: removing a persistent watch ends its children events as well',
+    'trap 52: removing a persistent watch also stops its child events',
   ],
   createContainer: [
     'ops/create.test.ts',
-    'the kind of a znode follows from opcode and flags together',
+    'the opcode and the flags together determine the znode type',
   ],
   deleteContainer: [
     'ops/delete.test.ts',
-    'deleteContainer takes away empty containers and TTL znodes, and nothing else',
+    'deleteContainer deletes only empty containers and TTL znodes',
   ],
   createTTL: [
     'ops/create.test.ts',
@@ -72,12 +84,9 @@ export const OPERATION_TESTS: Readonly<Record<OpName, readonly [file: string, na
   ],
   multiRead: [
     'ops/reads.test.ts',
-    'trap 53: multiRead answers each read for itself, and sets no watch',
+    'trap 53: multiRead returns a separate result for each read, and sets no watch',
   ],
-  auth: [
-    'peer/clients/requests.test.ts',
-    'holds for what comes behind it, not for what came before',
-  ],
+  auth: ['peer/clients/requests.test.ts', 'applies to later requests, but not to earlier ones'],
   setWatches: [
     'ops/set-watches.test.ts',
     'trap 50: setWatches compares mzxid for data and pzxid for children',
@@ -88,18 +97,18 @@ export const OPERATION_TESTS: Readonly<Record<OpName, readonly [file: string, na
   ],
   getEphemerals: [
     'ops/reads.test.ts',
-    'getEphemerals lists those of the session, by a plain prefix',
+    'getEphemerals lists the ephemerals of the session that match a string prefix',
   ],
   getAllChildrenNumber: [
     'ops/reads.test.ts',
-    'getAllChildrenNumber counts all below, READ asked for at the top only',
+    'getAllChildrenNumber counts all descendants, and requires READ only on the top znode',
   ],
   setWatches2: [
     'ops/set-watches.test.ts',
-    'trap 49: persistent watches catch up on nothing, and hold from then on',
+    'trap 49: restored persistent watches replay no missed events, but fire on new ones',
   ],
-  addWatch: ['ops/watches.test.ts', 'addWatch asks for nothing but a mode it knows'],
-  whoAmI: ['ops/reads.test.ts', 'whoAmI shows each identity as its provider would'],
+  addWatch: ['ops/watches.test.ts', 'addWatch accepts any non-null path, but only known modes'],
+  whoAmI: ['ops/reads.test.ts', 'whoAmI formats each identity according to its scheme'],
   filteredList: [
     'ops/keeper-reads.test.ts',
     'a filtered list names the children of one kind, with the Stat of the parent',
@@ -107,27 +116,27 @@ export const OPERATION_TESTS: Readonly<Record<OpName, readonly [file: string, na
   checkNotExists: ['ops/keeper-reads.test.ts', 'checkNotExists on its own is a read'],
   createIfNotExists: [
     'ops/keeper-writes.test.ts',
-    'createIfNotExists creates what is not there and is content with what is',
+    'createIfNotExists creates a missing znode, and leaves an existing one unchanged',
   ],
   removeRecursive: [
     'ops/keeper-writes.test.ts',
-    'one znode more than the client allows is NOTEMPTY, and nothing goes',
+    'a subtree above the znode limit of the client gives NOTEMPTY, and nothing is deleted',
   ],
   filteredListWithStatsAndData: [
     'ops/keeper-reads.test.ts',
-    'what a list says of a child beyond its name is for those who may read the child',
+    'listing the type, Stat or data of a child requires READ on that child',
   ],
   createSession: [
     'ops/sessions.test.ts',
-    'createSession makes the session known to the state, under the id of its header',
+    'createSession registers the session under the id in the transaction header',
   ],
   closeSession: [
     'ops/sessions.test.ts',
-    'closeSession ends the session and its ephemerals, committed and pending, no others',
+    'closeSession removes the session and only its own ephemerals, committed or pending',
   ],
   error: [
     'ops/replicated-state.test.ts',
-    'trap 20: a refused write is an error transaction without digest, and moves the zxid',
+    'trap 20: a refused write is an error txn without a digest, and advances the zxid',
   ],
 };
 

@@ -32,18 +32,18 @@ const LIMITS = 'zookeeper_limits';
 const STATS = 'zookeeper_stats';
 
 /** As the shell sets a quota: the znodes above, the limits, the usage. */
-function setQuota(bed: StateFixture, path: string, limits: string): void {
+function setQuota(fixture: StateFixture, path: string, limits: string): void {
   let parent = '/zookeeper/quota';
   for (const name of path.slice(1).split('/')) {
     parent += `/${name}`;
-    if (bed.stat(parent) === null) bed.create(parent);
+    if (fixture.stat(parent) === null) fixture.create(parent);
   }
-  bed.create(`${parent}/${LIMITS}`, { data: limits });
-  bed.create(`${parent}/${STATS}`, { data: 'count=0,bytes=0' });
+  fixture.create(`${parent}/${LIMITS}`, { data: limits });
+  fixture.create(`${parent}/${STATS}`, { data: 'count=0,bytes=0' });
 }
 
-function usage(bed: StateFixture, path: string): string | null {
-  return bed.data(`/zookeeper/quota${path}/${STATS}`);
+function usage(fixture: StateFixture, path: string): string | null {
+  return fixture.data(`/zookeeper/quota${path}/${STATS}`);
 }
 
 test('the text format of a quota', () => {
@@ -82,14 +82,14 @@ test('the text format of a quota', () => {
 });
 
 test('quota limits and usage that are unparsable or have no target path are refused', () => {
-  const bed = new StateFixture();
-  setQuota(bed, '/q', 'count=9');
-  bed.create('/zookeeper/quota/new');
+  const fixture = new StateFixture();
+  setQuota(fixture, '/q', 'count=9');
+  fixture.create('/zookeeper/quota/new');
   for (const name of [LIMITS, STATS]) {
     const create = (path: string, data: string | null): string =>
-      bed.write(OpCode.create, createBody(`/zookeeper/quota${path}/${name}`, { data })).err;
+      fixture.write(OpCode.create, createBody(`/zookeeper/quota${path}/${name}`, { data })).err;
     const set = (data: string | null): string =>
-      bed.write(OpCode.setData, setDataBody(`/zookeeper/quota/q/${name}`, data)).err;
+      fixture.write(OpCode.setData, setDataBody(`/zookeeper/quota/q/${name}`, data)).err;
     for (const data of ['rubbish', 'count=', 'count=x', null]) {
       assert.deepEqual([create('/new', data), set(data)], ['BADARGUMENTS', 'BADARGUMENTS']);
     }
@@ -97,108 +97,108 @@ test('quota limits and usage that are unparsable or have no target path are refu
     assert.equal(create('', 'count=1'), 'BADARGUMENTS');
   }
   // Other znodes there may hold anything.
-  bed.create('/zookeeper/quota/other', { data: 'rubbish' });
+  fixture.create('/zookeeper/quota/other', { data: 'rubbish' });
 });
 
 test('usage keeps fields other than count and bytes, sorted by key', () => {
-  const bed = new StateFixture();
-  bed.create('/q');
-  setQuota(bed, '/q', 'count=9');
-  bed.setData(`/zookeeper/quota/q/${STATS}`, 'foo=3;count=1;bytes=2,countHardLimit=4;bar=+5');
-  bed.create('/q/a', { data: '1' });
-  assert.equal(usage(bed, '/q'), 'count=2,bytes=3=;bar=5;countHardLimit=4;foo=3');
-  bed.create('/q/b', { data: '1' });
-  assert.equal(usage(bed, '/q'), 'count=3,bytes=4=;bar=5;countHardLimit=4;foo=3');
+  const fixture = new StateFixture();
+  fixture.create('/q');
+  setQuota(fixture, '/q', 'count=9');
+  fixture.setData(`/zookeeper/quota/q/${STATS}`, 'foo=3;count=1;bytes=2,countHardLimit=4;bar=+5');
+  fixture.create('/q/a', { data: '1' });
+  assert.equal(usage(fixture, '/q'), 'count=2,bytes=3=;bar=5;countHardLimit=4;foo=3');
+  fixture.create('/q/b', { data: '1' });
+  assert.equal(usage(fixture, '/q'), 'count=3,bytes=4=;bar=5;countHardLimit=4;foo=3');
 });
 
 test('a new quota counts its subtree, including the top znode, and tracks later writes', () => {
-  const bed = new StateFixture();
-  bed.create('/q', { data: '12' });
-  bed.create('/q/a', { data: '345' });
-  bed.create('/quiet', { data: 'no' });
-  setQuota(bed, '/q', 'count=9,bytes=9');
-  assert.equal(usage(bed, '/q'), 'count=2,bytes=5');
-  bed.create('/q/a/b', { data: '6789' });
-  assert.equal(usage(bed, '/q'), 'count=3,bytes=9');
-  bed.setData('/q/a', '3');
-  assert.equal(usage(bed, '/q'), 'count=3,bytes=7');
-  bed.delete('/q/a/b');
-  bed.setData('/q', '');
-  assert.equal(usage(bed, '/q'), 'count=2,bytes=1');
-  bed.setData('/quiet', 'noise');
-  bed.create('/qq');
-  bed.create('/q/null', { data: null });
-  assert.equal(usage(bed, '/q'), 'count=3,bytes=1');
+  const fixture = new StateFixture();
+  fixture.create('/q', { data: '12' });
+  fixture.create('/q/a', { data: '345' });
+  fixture.create('/quiet', { data: 'no' });
+  setQuota(fixture, '/q', 'count=9,bytes=9');
+  assert.equal(usage(fixture, '/q'), 'count=2,bytes=5');
+  fixture.create('/q/a/b', { data: '6789' });
+  assert.equal(usage(fixture, '/q'), 'count=3,bytes=9');
+  fixture.setData('/q/a', '3');
+  assert.equal(usage(fixture, '/q'), 'count=3,bytes=7');
+  fixture.delete('/q/a/b');
+  fixture.setData('/q', '');
+  assert.equal(usage(fixture, '/q'), 'count=2,bytes=1');
+  fixture.setData('/quiet', 'noise');
+  fixture.create('/qq');
+  fixture.create('/q/null', { data: null });
+  assert.equal(usage(fixture, '/q'), 'count=3,bytes=1');
 });
 
 /** Writes below a quota, each with the usage after it. */
-const WRITES: readonly [act: (bed: StateFixture) => void, usage: string][] = [
-  [(bed) => bed.create('/q/a', { data: 'xyz' }), 'count=2,bytes=3'],
-  [(bed) => bed.setData('/q/a', 'x'.repeat(1000)), 'count=2,bytes=1000'],
-  [(bed) => bed.create('/q/e', { data: 'x', flags: 1 }), 'count=3,bytes=1001'],
-  [(bed) => bed.write(OpCode.closeSession, NO_BODY), 'count=2,bytes=1000'],
+const WRITES: readonly [act: (fixture: StateFixture) => void, usage: string][] = [
+  [(fixture) => fixture.create('/q/a', { data: 'xyz' }), 'count=2,bytes=3'],
+  [(fixture) => fixture.setData('/q/a', 'x'.repeat(1000)), 'count=2,bytes=1000'],
+  [(fixture) => fixture.create('/q/e', { data: 'x', flags: 1 }), 'count=3,bytes=1001'],
+  [(fixture) => fixture.write(OpCode.closeSession, NO_BODY), 'count=2,bytes=1000'],
   [
-    (bed) => {
+    (fixture) => {
       const request = { path: '/q/a', version: 1 };
-      bed.write(OpCode.multi, multiBody([{ type: OpCode.delete, request }]));
+      fixture.write(OpCode.multi, multiBody([{ type: OpCode.delete, request }]));
     },
     'count=1,bytes=0',
   ],
 ];
 
 test('trap 40: a usage update changes only the length in the Stat, and no digest', () => {
-  const bed = new StateFixture();
-  bed.create('/q');
-  setQuota(bed, '/q', 'count=9');
+  const fixture = new StateFixture();
+  fixture.create('/q');
+  setQuota(fixture, '/q', 'count=9');
   const path = `/zookeeper/quota/q/${STATS}`;
-  const before = bed.mustStat(path);
+  const before = fixture.mustStat(path);
   // Read again and again, so that nobody could answer with what the same Stat had before.
   const shown = (): string[] => {
-    const alone = reader(bed.read(OpCode.getData, pathWatchBody(path)));
+    const alone = reader(fixture.read(OpCode.getData, pathWatchBody(path)));
     const ops: MultiOp[] = [{ type: OpCode.getData, request: { path, watch: false } }];
-    const [part] = readMultiResponse(reader(bed.read(OpCode.multiRead, multiBody(ops)))) ?? [];
+    const [part] = readMultiResponse(reader(fixture.read(OpCode.multiRead, multiBody(ops)))) ?? [];
     assert.ok(part?.type === OpCode.getData);
     return [alone.string() ?? '', new TextDecoder().decode(part.data ?? new Uint8Array(0))];
   };
   assert.deepEqual(new Set(shown()), new Set(['count=1,bytes=0']));
   for (const [act, text] of WRITES) {
-    act(bed);
+    act(fixture);
     assert.deepEqual(new Set(shown()), new Set([text]));
-    assert.deepEqual(bed.mustStat(path), { ...before, dataLength: text.length });
+    assert.deepEqual(fixture.mustStat(path), { ...before, dataLength: text.length });
   }
 });
 
 test('only the deepest quota applies, and paths are matched by component', () => {
-  const bed = new StateFixture();
-  bed.create('/q');
-  bed.create('/q/deep');
-  setQuota(bed, '/q', 'count=9');
-  setQuota(bed, '/q/deep', 'count=9');
-  bed.create('/q/deep/x', { data: '1' });
-  bed.create('/q/deeper', { data: '22' });
+  const fixture = new StateFixture();
+  fixture.create('/q');
+  fixture.create('/q/deep');
+  setQuota(fixture, '/q', 'count=9');
+  setQuota(fixture, '/q/deep', 'count=9');
+  fixture.create('/q/deep/x', { data: '1' });
+  fixture.create('/q/deeper', { data: '22' });
   assert.deepEqual(
-    [usage(bed, '/q'), usage(bed, '/q/deep')],
+    [usage(fixture, '/q'), usage(fixture, '/q/deep')],
     ['count=3,bytes=2', 'count=2,bytes=1'],
   );
 });
 
 test('deleting the limits removes the quota', () => {
-  const bed = new StateFixture({ enforceQuota: true });
-  bed.create('/q');
-  setQuota(bed, '/q', 'countHardLimit=1');
-  assert.equal(bed.write(OpCode.create, createBody('/q/a')).err, 'QUOTAEXCEEDED');
-  bed.delete(`/zookeeper/quota/q/${LIMITS}`);
-  bed.create('/q/a');
-  assert.equal(usage(bed, '/q'), 'count=1,bytes=0');
+  const fixture = new StateFixture({ enforceQuota: true });
+  fixture.create('/q');
+  setQuota(fixture, '/q', 'countHardLimit=1');
+  assert.equal(fixture.write(OpCode.create, createBody('/q/a')).err, 'QUOTAEXCEEDED');
+  fixture.delete(`/zookeeper/quota/q/${LIMITS}`);
+  fixture.create('/q/a');
+  assert.equal(usage(fixture, '/q'), 'count=1,bytes=0');
 });
 
 test('a missing usage znode is not updated or recreated', () => {
-  const bed = new StateFixture();
-  bed.create('/q');
-  setQuota(bed, '/q', 'count=9');
-  bed.delete(`/zookeeper/quota/q/${STATS}`);
-  bed.create('/q/b');
-  assert.equal(usage(bed, '/q'), null);
+  const fixture = new StateFixture();
+  fixture.create('/q');
+  setQuota(fixture, '/q', 'count=9');
+  fixture.delete(`/zookeeper/quota/q/${STATS}`);
+  fixture.create('/q/b');
+  assert.equal(usage(fixture, '/q'), null);
 });
 
 interface Row {
@@ -224,18 +224,18 @@ test('hard limits refuse writes that exceed them, and soft limits do not', () =>
   ];
   for (const { limits, data = '12345', child, set } of rows) {
     for (const enforceQuota of [true, false]) {
-      const bed = new StateFixture({ enforceQuota });
-      bed.create('/q');
-      bed.create('/q/n', { data: '1234' });
-      setQuota(bed, '/q', limits);
+      const fixture = new StateFixture({ enforceQuota });
+      fixture.create('/q');
+      fixture.create('/q/n', { data: '1234' });
+      setQuota(fixture, '/q', limits);
       const expected = (code: ErrorName): ErrorName => (enforceQuota ? code : 'OK');
       if (set !== undefined) {
-        const reply = bed.prepare(OpCode.setData, setDataBody('/q/n', data));
-        bed.state.discardPending();
+        const reply = fixture.prepare(OpCode.setData, setDataBody('/q/n', data));
+        fixture.state.discardPending();
         assert.equal(reply.code === 0, expected(set) === 'OK', `${limits}: set ${data}`);
       }
       if (child !== undefined) {
-        const reply = bed.write(OpCode.create, createBody('/q/c', { data: '123' }));
+        const reply = fixture.write(OpCode.create, createBody('/q/c', { data: '123' }));
         assert.equal(reply.err, expected(child), `${limits}: create`);
       }
     }
@@ -243,51 +243,52 @@ test('hard limits refuse writes that exceed them, and soft limits do not', () =>
 });
 
 test('trap 42: a setData that shrinks is refused while usage stays above the limit', () => {
-  const bed = new StateFixture({ enforceQuota: true });
-  bed.create('/q');
-  bed.create('/q/n', { data: '12345678' });
-  setQuota(bed, '/q', 'byteHardLimit=3');
-  const set = (data: string): string => bed.write(OpCode.setData, setDataBody('/q/n', data)).err;
+  const fixture = new StateFixture({ enforceQuota: true });
+  fixture.create('/q');
+  fixture.create('/q/n', { data: '12345678' });
+  setQuota(fixture, '/q', 'byteHardLimit=3');
+  const set = (data: string): string =>
+    fixture.write(OpCode.setData, setDataBody('/q/n', data)).err;
   assert.deepEqual([set('1234'), set('87654321'), set('123')], ['QUOTAEXCEEDED', 'OK', 'OK']);
 });
 
 test('pipelined writes count against a hard quota until they are applied or discarded', () => {
-  const bed = new StateFixture({ enforceQuota: true });
-  bed.create('/q');
-  setQuota(bed, '/q', 'countHardLimit=2');
-  const create = (path: string) => bed.prepare(OpCode.create, createBody(path));
+  const fixture = new StateFixture({ enforceQuota: true });
+  fixture.create('/q');
+  setQuota(fixture, '/q', 'countHardLimit=2');
+  const create = (path: string) => fixture.prepare(OpCode.create, createBody(path));
   assert.deepEqual([create('/q/a').code, create('/q/b').code], [0, ErrorCode.QUOTAEXCEEDED]);
-  bed.state.discardPending();
+  fixture.state.discardPending();
   const prepared = [
     create('/q/c'),
-    bed.prepare(OpCode.delete, pathVersionBody('/q/c', -1)),
+    fixture.prepare(OpCode.delete, pathVersionBody('/q/c', -1)),
     create('/q/d'),
     create('/q/e'),
   ];
   assert.deepEqual(
-    prepared.map((one) => bed.commit(one).err),
+    prepared.map((one) => fixture.commit(one).err),
     ['OK', 'OK', 'OK', 'QUOTAEXCEEDED'],
   );
 });
 
 test('the operations of a multi count against a hard quota, unless the multi fails', () => {
-  const bed = new StateFixture({ enforceQuota: true });
-  bed.create('/q');
-  setQuota(bed, '/q', 'countHardLimit=3');
+  const fixture = new StateFixture({ enforceQuota: true });
+  fixture.create('/q');
+  setQuota(fixture, '/q', 'countHardLimit=3');
   const multi = (...names: string[]): number =>
-    bed.prepare(OpCode.multi, multiBody(names.map((name) => createOp(`/q/${name}`, 0)))).code;
+    fixture.prepare(OpCode.multi, multiBody(names.map((name) => createOp(`/q/${name}`, 0)))).code;
   assert.deepEqual([multi('a', 'b', 'c'), multi('a', 'b')], [ErrorCode.QUOTAEXCEEDED, 0]);
 });
 
 test('a quota counts the writes that were in flight when it was set', () => {
-  const bed = new StateFixture({ enforceQuota: true });
-  for (const path of ['/q', '/zookeeper/quota/q']) bed.create(path);
-  bed.create(`/zookeeper/quota/q/${STATS}`);
+  const fixture = new StateFixture({ enforceQuota: true });
+  for (const path of ['/q', '/zookeeper/quota/q']) fixture.create(path);
+  fixture.create(`/zookeeper/quota/q/${STATS}`);
   const limits = createBody(`/zookeeper/quota/q/${LIMITS}`, { data: 'countHardLimit=2' });
-  const setting = bed.prepare(OpCode.create, limits);
-  bed.prepare(OpCode.create, createBody('/q/a'));
-  bed.commit(setting);
-  assert.equal(bed.prepare(OpCode.create, createBody('/q/b')).code, ErrorCode.QUOTAEXCEEDED);
+  const setting = fixture.prepare(OpCode.create, limits);
+  fixture.prepare(OpCode.create, createBody('/q/a'));
+  fixture.commit(setting);
+  assert.equal(fixture.prepare(OpCode.create, createBody('/q/b')).code, ErrorCode.QUOTAEXCEEDED);
 });
 
 function createOp(path: string, bytes: number, flags = 0): MultiOp {
@@ -311,16 +312,17 @@ function randomWrite(prng: Prng): readonly [opcode: number, body: Body] {
 
 test('hard quotas give the same answers at any depth of the pipeline', () => {
   const answers = (depthMax: number): number[] => {
-    const bed = new StateFixture({ enforceQuota: true });
-    for (const path of ['/q', '/q/inner', '/free']) bed.create(path);
-    setQuota(bed, '/q', 'countHardLimit=4;byteHardLimit=15');
-    setQuota(bed, '/q/inner', 'countHardLimit=3;byteHardLimit=12');
+    const fixture = new StateFixture({ enforceQuota: true });
+    for (const path of ['/q', '/q/inner', '/free']) fixture.create(path);
+    setQuota(fixture, '/q', 'countHardLimit=4;byteHardLimit=15');
+    setQuota(fixture, '/q/inner', 'countHardLimit=3;byteHardLimit=12');
     const [writes, depths] = [new Prng(1), new Prng(2)];
     const inFlight: Prepared[] = [];
     return Array.from({ length: 2000 }, () => {
-      const prepared = bed.prepare(...randomWrite(writes));
+      const prepared = fixture.prepare(...randomWrite(writes));
       inFlight.push(prepared);
-      while (inFlight.length > depths.below(depthMax + 1)) bed.commit(inFlight.shift() as Prepared);
+      while (inFlight.length > depths.below(depthMax + 1))
+        fixture.commit(inFlight.shift() as Prepared);
       return prepared.code;
     });
   };

@@ -49,9 +49,9 @@ function bodyFor(opcode: number, path: string | null): Body {
 }
 
 test('a read returns the error code of the first failed check', () => {
-  const bed = new StateFixture();
-  bed.create('/locked', { acl: worldAcl(2 | 4 | 8) });
-  bed.create('/open');
+  const fixture = new StateFixture();
+  fixture.create('/locked', { acl: worldAcl(2 | 4 | 8) });
+  fixture.create('/open');
   const rows: readonly [string | null, ErrorName, ErrorName][] = [
     // Path, code, code of exists.
     [null, 'MARSHALLINGERROR', 'MARSHALLINGERROR'],
@@ -69,17 +69,17 @@ test('a read returns the error code of the first failed check', () => {
   for (const opcode of [...PATH_WATCH_READS, ...PATH_READS]) {
     for (const [path, code, codeOfExists] of rows) {
       const expected = opcode === OpCode.exists ? codeOfExists : code;
-      const reply = bed.read(opcode, bodyFor(opcode, path));
+      const reply = fixture.read(opcode, bodyFor(opcode, path));
       assert.equal(reply.err, expected, `${opcode} of ${JSON.stringify(path)}`);
     }
   }
 });
 
 test('trap 18: a read with trailing bytes succeeds, and a truncated one is undecodable', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const watcher = new TestWatcher(1);
-  bed.state.addWatcher(watcher);
-  bed.create('/n');
+  fixture.state.addWatcher(watcher);
+  fixture.create('/n');
   const bodies: readonly [number, Body][] = [
     ...PATH_WATCH_READS.map((opcode): [number, Body] => [opcode, pathWatchBody('/n', true)]),
     ...PATH_READS.map((opcode): [number, Body] => [opcode, pathBody('/n')]),
@@ -91,10 +91,10 @@ test('trap 18: a read with trailing bytes succeeds, and a truncated one is undec
   ];
   for (const [opcode, body] of bodies) {
     const name = opName(opcode);
-    const request = bed.request(opcode, body);
+    const request = fixture.request(opcode, body);
     for (let end = request.start; end < request.end; end++) {
       const cut: Body = (w) => w.raw(request.buffer, request.start, end);
-      const reply = bed.read(opcode, cut, ALICE, watcher);
+      const reply = fixture.read(opcode, cut, ALICE, watcher);
       assert.equal(reply.err, 'MARSHALLINGERROR', `${name} cut at ${end}`);
     }
     const longer: Body = (w) => {
@@ -103,36 +103,36 @@ test('trap 18: a read with trailing bytes succeeds, and a truncated one is undec
     };
     // The two about watches find the one of addWatch.
     const left = opcode === OpCode.checkWatches || opcode === OpCode.removeWatches ? 1 : 0;
-    assert.equal(bed.state.database.watches.pathCount, left);
+    assert.equal(fixture.state.database.watches.pathCount, left);
     const who = opcode === OpCode.addWatch || left === 1 ? watcher : null;
-    assert.equal(bed.read(opcode, longer, ALICE, who).err, 'OK', `longer: ${name}`);
+    assert.equal(fixture.read(opcode, longer, ALICE, who).err, 'OK', `longer: ${name}`);
   }
 });
 
 test('exists and getData return the Stat, and getData also returns the data unchanged', () => {
-  const bed = new StateFixture();
-  bed.create('/n', { data: 'abc' });
-  bed.create('/null', { data: null });
-  const stat = bed.mustStat('/n');
-  assert.deepEqual(readStat(reader(bed.read(OpCode.exists, pathWatchBody('/n')))), stat);
-  const r = reader(bed.read(OpCode.getData, pathWatchBody('/n')));
+  const fixture = new StateFixture();
+  fixture.create('/n', { data: 'abc' });
+  fixture.create('/null', { data: null });
+  const stat = fixture.mustStat('/n');
+  assert.deepEqual(readStat(reader(fixture.read(OpCode.exists, pathWatchBody('/n')))), stat);
+  const r = reader(fixture.read(OpCode.getData, pathWatchBody('/n')));
   assert.deepEqual([r.string(), readStat(r)], ['abc', stat]);
-  const nothing = reader(bed.read(OpCode.getData, pathWatchBody('/null')));
+  const nothing = reader(fixture.read(OpCode.getData, pathWatchBody('/null')));
   assert.equal(nothing.bytes(), null);
 });
 
 test('getChildren returns names and never a null vector, and getChildren2 adds the Stat', () => {
-  const bed = new StateFixture();
-  bed.create('/p');
-  const empty = bed.read(OpCode.getChildren, pathWatchBody('/p'));
+  const fixture = new StateFixture();
+  fixture.create('/p');
+  const empty = fixture.read(OpCode.getChildren, pathWatchBody('/p'));
   assert.equal(bytesToHex(empty.body), '00000000');
-  for (const name of ['a', 'b', 'c']) bed.create(`/p/${name}`);
-  bed.create('/p/a/deeper');
-  const names = readStringVector(reader(bed.read(OpCode.getChildren, pathWatchBody('/p'))));
+  for (const name of ['a', 'b', 'c']) fixture.create(`/p/${name}`);
+  fixture.create('/p/a/deeper');
+  const names = readStringVector(reader(fixture.read(OpCode.getChildren, pathWatchBody('/p'))));
   assert.deepEqual(names?.sort(), ['a', 'b', 'c']);
-  const r = reader(bed.read(OpCode.getChildren2, pathWatchBody('/p')));
+  const r = reader(fixture.read(OpCode.getChildren2, pathWatchBody('/p')));
   assert.deepEqual(readStringVector(r)?.sort(), ['a', 'b', 'c']);
-  assert.deepEqual(readStat(r), bed.mustStat('/p'));
+  assert.deepEqual(readStat(r), fixture.mustStat('/p'));
   assert.equal(r.remaining(), 0);
 });
 
@@ -147,38 +147,38 @@ function aclIds(r: JuteReader): (string | null)[] {
 }
 
 test('getACL masks digest ids for clients without ADMIN', () => {
-  const bed = new StateFixture();
-  bed.create('/n', { acl: DIGEST_ACL });
-  const stranger = reader(bed.read(OpCode.getACL, pathBody('/n')));
+  const fixture = new StateFixture();
+  fixture.create('/n', { acl: DIGEST_ACL });
+  const stranger = reader(fixture.read(OpCode.getACL, pathBody('/n')));
   assert.deepEqual(aclIds(stranger), ['bob:x', 'anyone', '10.0.0.1/8']);
-  assert.deepEqual(readStat(stranger), bed.mustStat('/n'));
+  assert.deepEqual(readStat(stranger), fixture.mustStat('/n'));
   const identities = [{ scheme: 'digest', id: 'bob:X1SKGw3XQQSIPMZRf5lW7e07VPY=' }];
-  const bob = reader(bed.read(OpCode.getACL, pathBody('/n'), { ...BOB, identities }));
+  const bob = reader(fixture.read(OpCode.getACL, pathBody('/n'), { ...BOB, identities }));
   assert.deepEqual(aclIds(bob), ['bob:X1SKGw3XQQSIPMZRf5lW7e07VPY=', 'anyone', '10.0.0.1/8']);
 });
 
 test('getACL writes any character of an id as UTF-8', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const id = 'bob\u{1f600}:\u00e4';
-  bed.create('/n', { acl: [{ perms: 31, scheme: 'digest', id }, ...worldAcl(31)] });
-  const { body } = bed.read(OpCode.getACL, pathBody('/n'));
+  fixture.create('/n', { acl: [{ perms: 31, scheme: 'digest', id }, ...worldAcl(31)] });
+  const { body } = fixture.read(OpCode.getACL, pathBody('/n'));
   const bytes = '0000000a 626f62 f09f9880 3a c3a4'.replaceAll(' ', '');
   assert.ok(bytesToHex(body).includes(bytes), bytesToHex(body));
 });
 
 test('getACL needs READ or ADMIN', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   for (let perms = 0; perms <= 31; perms++) {
-    bed.create(`/n${perms}`, { acl: worldAcl(perms) });
+    fixture.create(`/n${perms}`, { acl: worldAcl(perms) });
     const expected = (perms & 17) === 0 ? 'NOAUTH' : 'OK';
-    assert.equal(bed.read(OpCode.getACL, pathBody(`/n${perms}`)).err, expected, String(perms));
+    assert.equal(fixture.read(OpCode.getACL, pathBody(`/n${perms}`)).err, expected, String(perms));
   }
 });
 
 test('the ACLs of the built-in znodes', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const perms = (path: string): number[] => {
-    const r = reader(bed.read(OpCode.getACL, pathBody(path)));
+    const r = reader(fixture.read(OpCode.getACL, pathBody(path)));
     return (readAclVector(r) ?? []).map((entry) => entry.perms);
   };
   for (const path of ['/', '/zookeeper', '/zookeeper/quota']) assert.deepEqual(perms(path), [31]);
@@ -186,25 +186,25 @@ test('the ACLs of the built-in znodes', () => {
 });
 
 test('getAllChildrenNumber counts all descendants, and requires READ only on the top znode', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const count = (path: string): number =>
-    reader(bed.read(OpCode.getAllChildrenNumber, pathBody(path))).int();
+    reader(fixture.read(OpCode.getAllChildrenNumber, pathBody(path))).int();
   assert.deepEqual([count('/'), count(''), count('/zookeeper')], [3, 4, 2]);
-  bed.create('/a');
-  bed.create('/a/b', { acl: worldAcl(4) });
-  bed.create('/a/b/c');
-  bed.create('/ab');
+  fixture.create('/a');
+  fixture.create('/a/b', { acl: worldAcl(4) });
+  fixture.create('/a/b/c');
+  fixture.create('/ab');
   assert.deepEqual([count('/'), count('/a'), count('/ab')], [7, 2, 0]);
 });
 
 test('getEphemerals lists the ephemerals of the session that match a string prefix', () => {
-  const bed = new StateFixture();
-  bed.create('/m');
-  for (const name of ['eph', 'e', 'x']) bed.create(`/m/${name}`, { flags: 1 });
-  bed.create('/m/eve', { flags: 1 }, BOB);
-  bed.create('/m/everlasting');
+  const fixture = new StateFixture();
+  fixture.create('/m');
+  for (const name of ['eph', 'e', 'x']) fixture.create(`/m/${name}`, { flags: 1 });
+  fixture.create('/m/eve', { flags: 1 }, BOB);
+  fixture.create('/m/everlasting');
   const list = (prefix: string | null): string[] => {
-    const reply = bed.read(OpCode.getEphemerals, pathBody(prefix));
+    const reply = fixture.read(OpCode.getEphemerals, pathBody(prefix));
     return (readStringVector(reader(reply)) ?? []).sort();
   };
   const all = ['/m/e', '/m/eph', '/m/x'];
@@ -217,14 +217,14 @@ test('getEphemerals lists the ephemerals of the session that match a string pref
 });
 
 test('whoAmI formats each identity according to its scheme', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const identities: Id[] = [
     { scheme: 'ip', id: '10.0.0.1' },
     { scheme: 'digest', id: 'bob:hash' },
     { scheme: 'super', id: '' },
     { scheme: 'odd', id: 'what' },
   ];
-  const reply = bed.read(OpCode.whoAmI, NO_BODY, { ...ALICE, identities });
+  const reply = fixture.read(OpCode.whoAmI, NO_BODY, { ...ALICE, identities });
   assert.deepEqual(readWhoAmIResponse(reader(reply)).clientInfo, [
     { authScheme: 'ip', user: '10.0.0.1' },
     { authScheme: 'digest', user: 'bob' },
@@ -238,32 +238,32 @@ function readOp(type: typeof OpCode.getData | typeof OpCode.getChildren, path: s
 }
 
 test('trap 53: multiRead returns a separate result for each read, and sets no watch', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const watcher = new TestWatcher(1);
-  bed.state.addWatcher(watcher);
-  bed.create('/p', { data: 'text' });
-  bed.create('/p/c', { acl: worldAcl(0) });
+  fixture.state.addWatcher(watcher);
+  fixture.create('/p', { data: 'text' });
+  fixture.create('/p/c', { acl: worldAcl(0) });
   const ops = [
     readOp(OpCode.getData, '/p'),
     readOp(OpCode.getChildren, '/p'),
     readOp(OpCode.getData, '/missing'),
     readOp(OpCode.getChildren, '/p/c'),
   ];
-  const reply = bed.read(OpCode.multiRead, multiBody(ops), ALICE, watcher);
+  const reply = fixture.read(OpCode.multiRead, multiBody(ops), ALICE, watcher);
   assert.equal(reply.err, 'OK');
   assert.deepEqual(readMultiResponse(reader(reply)), [
-    { type: OpCode.getData, data: new TextEncoder().encode('text'), stat: bed.mustStat('/p') },
+    { type: OpCode.getData, data: new TextEncoder().encode('text'), stat: fixture.mustStat('/p') },
     { type: OpCode.getChildren, children: ['c'] },
     { type: OpCode.error, err: -101 },
     { type: OpCode.error, err: -102 },
   ]);
-  assert.equal(bed.state.database.watches.pathCount, 0);
-  const empty = bed.read(OpCode.multiRead, multiBody([]));
+  assert.equal(fixture.state.database.watches.pathCount, 0);
+  const empty = fixture.read(OpCode.multiRead, multiBody([]));
   assert.deepEqual(readMultiResponse(reader(empty)), []);
 });
 
 test('multiRead with a null path is refused as a whole', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const body: Body = (w) => {
     writeMultiHeader(w, { type: OpCode.getChildren, done: false, err: -1 });
     pathWatchBody('/', false)(w);
@@ -271,12 +271,12 @@ test('multiRead with a null path is refused as a whole', () => {
     pathWatchBody(null, false)(w);
     writeMultiEnd(w);
   };
-  const reply = bed.read(OpCode.multiRead, body);
+  const reply = fixture.read(OpCode.multiRead, body);
   assert.deepEqual([reply.err, reply.body.length], ['MARSHALLINGERROR', 0]);
 });
 
 test('multiRead with a write, an unsupported read or no terminator is undecodable', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const rows: readonly [number, Body, boolean][] = [
     [OpCode.create, createBody('/a'), true],
     [OpCode.delete, pathVersionBody('/a', 0), true],
@@ -292,8 +292,8 @@ test('multiRead with a write, an unsupported read or no terminator is undecodabl
       body(w);
       if (ends) writeMultiEnd(w);
     };
-    assert.equal(bed.read(OpCode.multiRead, whole).err, 'MARSHALLINGERROR', String(type));
+    assert.equal(fixture.read(OpCode.multiRead, whole).err, 'MARSHALLINGERROR', String(type));
   }
   const mixed = multiBody([readOp(OpCode.getData, '/')]);
-  assert.equal(bed.write(OpCode.multi, mixed).err, 'MARSHALLINGERROR');
+  assert.equal(fixture.write(OpCode.multi, mixed).err, 'MARSHALLINGERROR');
 });

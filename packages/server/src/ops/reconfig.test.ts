@@ -18,48 +18,48 @@ const FIT: ReconfigValidator = () => ({ code: ErrorCode.OK, text: TEXT });
 const UNFIT: ReconfigValidator = () => ({ code: ErrorCode.NEWCONFIGNOQUORUM, text: '' });
 
 function bedOf(evaluate: ReconfigValidator | null, reconfigEnabled = true): StateFixture {
-  const bed = new StateFixture({ reconfigEnabled });
-  bed.state.database.reconfigValidator = evaluate;
-  return bed;
+  const fixture = new StateFixture({ reconfigEnabled });
+  fixture.state.database.reconfigValidator = evaluate;
+  return fixture;
 }
 
 describe('reconfig', () => {
-  const rows: readonly [name: string, bed: StateFixture, who: Who, err: string][] = [
+  const rows: readonly [name: string, fixture: StateFixture, who: Who, err: string][] = [
     ['is disabled before all else', bedOf(UNFIT, false), EXPIRED, 'RECONFIGDISABLED'],
     ['needs a session', bedOf(UNFIT), EXPIRED, 'SESSIONEXPIRED'],
     ['needs an ensemble', bedOf(null), SUPER, 'UNIMPLEMENTED'],
     ['needs members that can be, permitted or not', bedOf(UNFIT), ALICE, 'NEWCONFIGNOQUORUM'],
     ['needs the permission', bedOf(FIT), ALICE, 'NOAUTH'],
   ];
-  for (const [name, bed, who, err] of rows) {
+  for (const [name, fixture, who, err] of rows) {
     it(name, () => {
-      const before = bed.mustStat('/zookeeper/config');
-      assert.equal(bed.write(OpCode.reconfig, BODY, who).err, err);
-      assert.deepEqual(bed.mustStat('/zookeeper/config'), before);
+      const before = fixture.mustStat('/zookeeper/config');
+      assert.equal(fixture.write(OpCode.reconfig, BODY, who).err, err);
+      assert.deepEqual(fixture.mustStat('/zookeeper/config'), before);
     });
   }
 
   it('updates the configuration znode, and returns its data and Stat', () => {
-    const bed = bedOf(FIT);
-    const before = bed.mustStat('/zookeeper/config');
-    const { err, body } = bed.write(OpCode.reconfig, BODY, SUPER);
+    const fixture = bedOf(FIT);
+    const before = fixture.mustStat('/zookeeper/config');
+    const { err, body } = fixture.write(OpCode.reconfig, BODY, SUPER);
     assert.equal(err, 'OK');
     const r = new JuteReader().reset(body, 0, body.length);
     assert.equal(r.string(), TEXT);
-    const { mtimeMs } = bed.mustStat('/zookeeper/config');
+    const { mtimeMs } = fixture.mustStat('/zookeeper/config');
     const after = { ...before, version: -1, mzxid: 1, mtimeMs, dataLength: TEXT.length };
     assert.deepEqual(readStat(r), after);
-    assert.equal(bed.state.digestMismatchCount, 0);
+    assert.equal(fixture.state.digestMismatchCount, 0);
   });
 
   it('is validated with its own arguments and its own zxid', () => {
     const asked: [ReconfigRequest, number][] = [];
-    const bed = bedOf((request, zxid) => {
+    const fixture = bedOf((request, zxid) => {
       asked.push([request, zxid]);
       return { code: ErrorCode.BADVERSION, text: '' };
     });
-    bed.create('/before');
-    assert.equal(bed.write(OpCode.reconfig, BODY, ALICE).err, 'BADVERSION');
+    fixture.create('/before');
+    assert.equal(fixture.write(OpCode.reconfig, BODY, ALICE).err, 'BADVERSION');
     const request = { joining: 'server.9=h:1:2', leaving: null, newMembers: '', fromVersion: -1 };
     assert.deepEqual(asked, [[request, 2]]);
   });

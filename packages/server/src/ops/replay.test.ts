@@ -28,99 +28,99 @@ import {
 } from './state-fixture.test-kit.ts';
 
 /** An entry as another server might have logged it. */
-function foreign(bed: StateFixture, type: number, body: Body): Uint8Array {
-  bed.zxid++;
+function foreign(fixture: StateFixture, type: number, body: Body): Uint8Array {
+  fixture.zxid++;
   const w = new JuteWriter();
   const { hi, lo } = ALICE;
-  writeTxnHeader(w, { clientHi: hi, clientLo: lo, cxid: 1, zxid: bed.zxid, timeMs: 5, type });
+  writeTxnHeader(w, { clientHi: hi, clientLo: lo, cxid: 1, zxid: fixture.zxid, timeMs: 5, type });
   body(w);
   return w.toBytes();
 }
 
 test('transactions that are too short or of unknown type are reported and ignored', () => {
-  const bed = new StateFixture();
-  bed.create('/n', { data: 'kept' });
-  const dump = bed.dump();
+  const fixture = new StateFixture();
+  fixture.create('/n', { data: 'kept' });
+  const dump = fixture.dump();
   const rows: readonly [string, Uint8Array][] = [
-    ['type 13', foreign(bed, OpCode.check, pathVersionBody('/n', 1))],
-    ['type 99', foreign(bed, 99, NO_BODY)],
-    ['read', foreign(bed, OpCode.getData, pathWatchBody('/n'))],
-    ['short header', foreign(bed, OpCode.delete, NO_BODY).slice(0, 30)],
-    ['short delete', foreign(bed, OpCode.delete, (w) => w.int(2))],
-    ['short setData', foreign(bed, OpCode.setData, pathBody('/n'))],
-    ['short create', foreign(bed, OpCode.create2, pathBody('/m'))],
-    ['short setACL', foreign(bed, OpCode.setACL, pathBody('/n'))],
-    ['short createSession', foreign(bed, OpCode.createSession, NO_BODY)],
-    ['short multi', foreign(bed, OpCode.multi, (w) => w.int(1))],
-    ['short error', foreign(bed, OpCode.error, NO_BODY)],
-    ['short list', foreign(bed, OpCode.closeSession, (w) => w.int(3))],
+    ['type 13', foreign(fixture, OpCode.check, pathVersionBody('/n', 1))],
+    ['type 99', foreign(fixture, 99, NO_BODY)],
+    ['read', foreign(fixture, OpCode.getData, pathWatchBody('/n'))],
+    ['short header', foreign(fixture, OpCode.delete, NO_BODY).slice(0, 30)],
+    ['short delete', foreign(fixture, OpCode.delete, (w) => w.int(2))],
+    ['short setData', foreign(fixture, OpCode.setData, pathBody('/n'))],
+    ['short create', foreign(fixture, OpCode.create2, pathBody('/m'))],
+    ['short setACL', foreign(fixture, OpCode.setACL, pathBody('/n'))],
+    ['short createSession', foreign(fixture, OpCode.createSession, NO_BODY)],
+    ['short multi', foreign(fixture, OpCode.multi, (w) => w.int(1))],
+    ['short error', foreign(fixture, OpCode.error, NO_BODY)],
+    ['short list', foreign(fixture, OpCode.closeSession, (w) => w.int(3))],
   ];
   for (const [name, entry] of rows) {
-    const result = bed.apply({ entry });
+    const result = fixture.apply({ entry });
     assert.deepEqual([result.isMalformed, result.code], [true, ErrorCode.MARSHALLINGERROR], name);
-    assert.equal(bed.state.lastProcessedZxid, 1, name);
-    assert.deepEqual(bed.dump(), dump, name);
+    assert.equal(fixture.state.lastProcessedZxid, 1, name);
+    assert.deepEqual(fixture.dump(), dump, name);
   }
-  const good = foreign(bed, OpCode.setData, setDataBody('/n', 'changed', 1));
-  assert.equal(bed.apply({ entry: good }).isMalformed, false);
-  assert.equal(bed.data('/n'), 'changed');
+  const good = foreign(fixture, OpCode.setData, setDataBody('/n', 'changed', 1));
+  assert.equal(fixture.apply({ entry: good }).isMalformed, false);
+  assert.equal(fixture.data('/n'), 'changed');
 });
 
 test('a create without parentCversion increments the cversion of the parent', () => {
-  const bed = new StateFixture();
-  bed.create('/p');
-  const entry = foreign(bed, OpCode.create, (w) => {
+  const fixture = new StateFixture();
+  fixture.create('/p');
+  const entry = foreign(fixture, OpCode.create, (w) => {
     w.string('/p/c');
     w.bytes(null);
     writeAclVector(w, OPEN_ACL_UNSAFE);
     w.bool(false);
   });
-  assert.equal(bed.apply({ entry }).code, ErrorCode.OK);
-  const { nodes } = bed.state.database.tree;
+  assert.equal(fixture.apply({ entry }).code, ErrorCode.OK);
+  const { nodes } = fixture.state.database.tree;
   assert.equal(nodes.cversion(nodes.find('/p')), 1);
-  assert.equal(bed.mustStat('/p').pzxid, 2);
+  assert.equal(fixture.mustStat('/p').pzxid, 2);
 });
 
 test('T17: a create onto an existing znode fixes the parent for type 1 only', () => {
   for (const type of [OpCode.create, OpCode.create2]) {
-    const bed = new StateFixture();
-    bed.create('/p');
-    bed.create('/p/c', { data: 'kept' });
-    const before = bed.mustStat('/p/c');
-    const entry = foreign(bed, type, (w) => {
+    const fixture = new StateFixture();
+    fixture.create('/p');
+    fixture.create('/p/c', { data: 'kept' });
+    const before = fixture.mustStat('/p/c');
+    const entry = foreign(fixture, type, (w) => {
       w.string('/p/c');
       w.string('other');
       writeAclVector(w, worldAcl(1));
       w.bool(false);
       w.int(5);
     });
-    const result = bed.state.replay(entry, 0, entry.length);
+    const result = fixture.state.replay(entry, 0, entry.length);
     assert.deepEqual([result.isMalformed, result.code], [false, ErrorCode.NODEEXISTS]);
-    assert.deepEqual([bed.data('/p/c'), bed.mustStat('/p/c')], ['kept', before]);
-    const { nodes, acls } = bed.state.database.tree;
+    assert.deepEqual([fixture.data('/p/c'), fixture.mustStat('/p/c')], ['kept', before]);
+    const { nodes, acls } = fixture.state.database.tree;
     const fixed = type === OpCode.create;
     assert.equal(nodes.cversion(nodes.find('/p')), fixed ? 5 : 1);
-    assert.equal(bed.mustStat('/p').pzxid, fixed ? 3 : 2);
+    assert.equal(fixture.mustStat('/p').pzxid, fixed ? 3 : 2);
     assert.deepEqual(acls.get(nodes.aclId(nodes.find('/p/c'))), worldAcl(1));
   }
 });
 
 test('T16: a replayed delete of a missing znode still raises the pzxid of the parent', () => {
-  const bed = new StateFixture();
-  bed.create('/p');
-  const entry = foreign(bed, OpCode.delete, pathBody('/p/gone'));
-  assert.equal(bed.state.replay(entry, 0, entry.length).code, ErrorCode.NONODE);
-  assert.equal(bed.mustStat('/p').pzxid, 2);
-  assert.equal(bed.state.lastProcessedZxid, 2);
+  const fixture = new StateFixture();
+  fixture.create('/p');
+  const entry = foreign(fixture, OpCode.delete, pathBody('/p/gone'));
+  assert.equal(fixture.state.replay(entry, 0, entry.length).code, ErrorCode.NONODE);
+  assert.equal(fixture.mustStat('/p').pzxid, 2);
+  assert.equal(fixture.state.lastProcessedZxid, 2);
 });
 
 test('T15: a duplicate zxid of an error has no effect', () => {
-  const bed = new StateFixture();
-  bed.create('/p');
-  bed.zxid--;
-  const entry = foreign(bed, OpCode.error, (w) => w.int(ErrorCode.MARSHALLINGERROR));
-  assert.equal(bed.state.replay(entry, 0, entry.length).code, ErrorCode.MARSHALLINGERROR);
-  assert.equal(bed.state.lastProcessedZxid, 1);
+  const fixture = new StateFixture();
+  fixture.create('/p');
+  fixture.zxid--;
+  const entry = foreign(fixture, OpCode.error, (w) => w.int(ErrorCode.MARSHALLINGERROR));
+  assert.equal(fixture.state.replay(entry, 0, entry.length).code, ErrorCode.MARSHALLINGERROR);
+  assert.equal(fixture.state.lastProcessedZxid, 1);
 });
 
 test('reconfig is refused, but a reconfig transaction from another leader is applied', () => {
@@ -131,18 +131,18 @@ test('reconfig is refused, but a reconfig transaction from another leader is app
     w.number(-1);
   };
   assert.equal(new StateFixture().write(OpCode.reconfig, request).err, 'RECONFIGDISABLED');
-  const bed = new StateFixture({ reconfigEnabled: true });
-  assert.equal(bed.write(OpCode.reconfig, request).err, 'UNIMPLEMENTED');
-  const before = bed.mustStat('/zookeeper/config');
+  const fixture = new StateFixture({ reconfigEnabled: true });
+  assert.equal(fixture.write(OpCode.reconfig, request).err, 'UNIMPLEMENTED');
+  const before = fixture.mustStat('/zookeeper/config');
   const text = 'server.1=h:1:2:participant\nversion=200000000';
-  const entry = foreign(bed, OpCode.reconfig, (w) => {
+  const entry = foreign(fixture, OpCode.reconfig, (w) => {
     w.string('/zookeeper/config');
     w.string(text);
     w.int(-1);
   });
-  const result = bed.apply({ entry });
+  const result = fixture.apply({ entry });
   const w = new JuteWriter();
-  assert.equal(bed.state.reply(result, OpCode.reconfig, null, w), ErrorCode.OK);
+  assert.equal(fixture.state.reply(result, OpCode.reconfig, null, w), ErrorCode.OK);
   const r = reader({ body: w.toBytes() });
   assert.equal(r.string(), text);
   const after = { ...before, version: -1, mzxid: 2, mtimeMs: 5, dataLength: text.length };

@@ -70,8 +70,8 @@ function headerOf(entry: Uint8Array): { header: TxnHeader; r: JuteReader } {
 }
 
 test('every write becomes one transaction with the header of its request', () => {
-  const bed = new StateFixture();
-  const { entry, request } = bed.prepare(OpCode.create2, createBody('/a'), BOB);
+  const fixture = new StateFixture();
+  const { entry, request } = fixture.prepare(OpCode.create2, createBody('/a'), BOB);
   assert.deepEqual(headerOf(entry).header, {
     clientHi: BOB.hi,
     clientLo: BOB.lo,
@@ -94,19 +94,19 @@ const REFUSED_WRITES: readonly [opcode: number, body: Body, code: ErrorName][] =
 ];
 
 test('trap 20: a refused write is an error txn without a digest, and advances the zxid', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const replayed = new StateFixture();
   for (const [opcode, body, code] of REFUSED_WRITES) {
-    const prepared = bed.prepare(opcode, body);
+    const prepared = fixture.prepare(opcode, body);
     assert.equal(errorName(prepared.code), code);
     const { header, r } = headerOf(prepared.entry);
-    assert.deepEqual([header.type, header.zxid], [OpCode.error, bed.zxid]);
+    assert.deepEqual([header.type, header.zxid], [OpCode.error, fixture.zxid]);
     assert.deepEqual(readErrorTxn(r), { err: ErrorCode[code] });
     assert.equal(r.remaining(), 0);
-    const reply = bed.commit(prepared);
+    const reply = fixture.commit(prepared);
     assert.deepEqual([reply.err, reply.body.length], [code, 0]);
     replayed.state.replay(prepared.entry, 0, prepared.entry.length);
-    for (const { state } of [bed, replayed]) {
+    for (const { state } of [fixture, replayed]) {
       assert.equal(state.lastProcessedZxid, prepared.zxid, opName(opcode));
       assert.equal(state.pendingCount, 0);
     }
@@ -114,34 +114,34 @@ test('trap 20: a refused write is an error txn without a digest, and advances th
 });
 
 test('a transaction may be exactly as long as the largest entry all members can read', () => {
-  const bed = new StateFixture({ txnBytesMax: 2048 });
-  const { length } = bed.prepare(OpCode.create, createBody('/a', { data: 'x' })).entry;
+  const fixture = new StateFixture({ txnBytesMax: 2048 });
+  const { length } = fixture.prepare(OpCode.create, createBody('/a', { data: 'x' })).entry;
   const most = 1 + 2048 - length;
-  const longest = bed.prepare(OpCode.create, createBody('/b', { data: 'x'.repeat(most) }));
+  const longest = fixture.prepare(OpCode.create, createBody('/b', { data: 'x'.repeat(most) }));
   assert.deepEqual([longest.code, longest.entry.length], [ErrorCode.OK, 2048]);
-  const longer = bed.prepare(OpCode.create, createBody('/c', { data: 'x'.repeat(most + 1) }));
+  const longer = fixture.prepare(OpCode.create, createBody('/c', { data: 'x'.repeat(most + 1) }));
   assert.equal(longer.code, ErrorCode.MARSHALLINGERROR);
 });
 
 test('a write too long to be logged is refused, and only the refusal is logged', () => {
-  const bed = new StateFixture({ txnBytesMax: 1036 });
-  bed.create('/n');
+  const fixture = new StateFixture({ txnBytesMax: 1036 });
+  fixture.create('/n');
   const long = 'x'.repeat(1000);
   const rows: readonly [number, Body][] = [
     [OpCode.create, createBody('/m', { data: long })],
     [OpCode.setData, setDataBody('/n', long)],
   ];
   for (const [opcode, body] of rows) {
-    const prepared = bed.prepare(opcode, body);
+    const prepared = fixture.prepare(opcode, body);
     assert.equal(prepared.code, ErrorCode.MARSHALLINGERROR);
     assert.equal(prepared.entry.length, 36);
-    assert.equal(bed.state.pendingCount, 0);
-    assert.equal(bed.commit(prepared).err, 'MARSHALLINGERROR');
+    assert.equal(fixture.state.pendingCount, 0);
+    assert.equal(fixture.commit(prepared).err, 'MARSHALLINGERROR');
   }
 });
 
 test('an undecodable write that is prepared anyway is refused as undecodable', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const rows: readonly [number, Body][] = [
     [OpCode.create, (w) => w.string('/a')],
     [OpCode.delete, (w) => w.string('/a')],
@@ -153,12 +153,12 @@ test('an undecodable write that is prepared anyway is refused as undecodable', (
     [OpCode.createTTL, createBody('/a')],
   ];
   for (const [opcode, body] of rows) {
-    assert.equal(bed.isWellFormed(bed.request(opcode, body)), false, opName(opcode));
-    assert.equal(bed.write(opcode, body).err, 'MARSHALLINGERROR', opName(opcode));
+    assert.equal(fixture.isWellFormed(fixture.request(opcode, body)), false, opName(opcode));
+    assert.equal(fixture.write(opcode, body).err, 'MARSHALLINGERROR', opName(opcode));
   }
-  assert.equal(bed.isWellFormed(bed.request(OpCode.closeSession, NO_BODY)), true);
-  assert.equal(bed.write(999, NO_BODY).err, 'UNIMPLEMENTED');
-  assert.equal(bed.isWellFormed(bed.request(999, NO_BODY)), false);
+  assert.equal(fixture.isWellFormed(fixture.request(OpCode.closeSession, NO_BODY)), true);
+  assert.equal(fixture.write(999, NO_BODY).err, 'UNIMPLEMENTED');
+  assert.equal(fixture.isWellFormed(fixture.request(999, NO_BODY)), false);
 });
 
 const CREATE_A: Body = createBody('/a', { data: 'x' });
@@ -175,25 +175,25 @@ const SOUND_WRITES: readonly [number, Body][] = [
 ];
 
 test('trap 18: trailing bytes of a write are ignored and not logged', () => {
-  const bed = new StateFixture({ extendedTypes: true });
+  const fixture = new StateFixture({ extendedTypes: true });
   const plain = new StateFixture({ extendedTypes: true });
   for (const [opcode, body] of SOUND_WRITES) {
     const longer: Body = (w) => {
       body(w);
       w.int(99);
     };
-    const prepared = bed.prepare(opcode, longer);
+    const prepared = fixture.prepare(opcode, longer);
     assert.deepEqual(prepared.entry, plain.prepare(opcode, body).entry, opName(opcode));
-    assert.equal(bed.commit(prepared).err, 'OK', opName(opcode));
+    assert.equal(fixture.commit(prepared).err, 'OK', opName(opcode));
     plain.apply(prepared);
   }
 });
 
 test('the body of a transaction matches the storage specification', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const bodyOf = (opcode: number, body: Body): string => {
-    const { entry } = bed.prepare(opcode, body);
-    bed.apply({ entry });
+    const { entry } = fixture.prepare(opcode, body);
+    fixture.apply({ entry });
     return bytesToHex(entry.subarray(32, entry.length - 12));
   };
   const acl = '00000001 0000001f 00000005 776f726c64 00000006 616e796f6e65';
@@ -223,11 +223,11 @@ test('the body of a transaction matches the storage specification', () => {
 });
 
 test('createTTL logs its ttl, and an expanded ACL is logged expanded', () => {
-  const bed = new StateFixture({ extendedTypes: true });
+  const fixture = new StateFixture({ extendedTypes: true });
   const identities = [...ALICE.identities, { scheme: 'digest', id: 'a:b' }];
   const acl = [{ perms: 3, scheme: 'auth', id: null }];
   const ttl = createBody('/t', { opcode: OpCode.createTTL, flags: 5, ttlMs: 258, acl });
-  const { entry } = bed.prepare(OpCode.createTTL, ttl, { ...ALICE, identities });
+  const { entry } = fixture.prepare(OpCode.createTTL, ttl, { ...ALICE, identities });
   assert.equal(
     bytesToHex(entry.subarray(32, entry.length - 12)),
     ['00000002 2f74 00000000 00000001 00000003 00000006 646967657374', '00000003 613a62']
@@ -238,46 +238,46 @@ test('createTTL logs its ttl, and an expanded ACL is logged expanded', () => {
 });
 
 test('the digest of a transaction is that of the tree after it', () => {
-  const bed = new StateFixture();
-  assert.deepEqual(bed.state.digest(), { hi: 0, lo: 0x51c6d660, zxid: 0 });
-  const prepared = bed.prepare(OpCode.create, CREATE_A);
+  const fixture = new StateFixture();
+  assert.deepEqual(fixture.state.digest(), { hi: 0, lo: 0x51c6d660, zxid: 0 });
+  const prepared = fixture.prepare(OpCode.create, CREATE_A);
   const { r } = headerOf(prepared.entry);
   r.position = prepared.entry.length - 12;
   const digest = readTxnDigest(r);
-  bed.apply(prepared);
-  const { hi, lo, zxid } = bed.state.digest();
+  fixture.apply(prepared);
+  const { hi, lo, zxid } = fixture.state.digest();
   assert.deepEqual([(digest?.digestHi ?? 0) >>> 0, (digest?.digestLo ?? 0) >>> 0], [hi, lo]);
   assert.equal(zxid, 1);
 });
 
 test('with digests off no transaction has one, and none is compared', () => {
-  const bed = new StateFixture({ digestEnabled: false });
-  const prepared = bed.prepare(OpCode.delete, pathVersionBody('/zookeeper/x', -1));
-  const create = bed.prepare(OpCode.create, CREATE_A);
+  const fixture = new StateFixture({ digestEnabled: false });
+  const prepared = fixture.prepare(OpCode.delete, pathVersionBody('/zookeeper/x', -1));
+  const create = fixture.prepare(OpCode.create, CREATE_A);
   const { r } = headerOf(create.entry);
   r.string();
   r.string();
   r.skip(4 + 4 + 9 + 10 + 1 + 4);
   assert.deepEqual([r.failed, r.remaining()], [false, 0]);
-  bed.apply(prepared);
-  bed.apply(create);
-  assert.equal(bed.state.digestMismatchCount, 0);
+  fixture.apply(prepared);
+  fixture.apply(create);
+  assert.equal(fixture.state.digestMismatchCount, 0);
 });
 
 test('a digest mismatch is counted and recorded, and changes nothing', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const wrong = (version: number): void => {
-    const { entry } = bed.prepare(OpCode.create, createBody(`/n${bed.zxid}`));
+    const { entry } = fixture.prepare(OpCode.create, createBody(`/n${fixture.zxid}`));
     entry[entry.length - 1] = (entry.at(-1) ?? 0) ^ 1;
     entry[entry.length - 9] = version;
-    assert.equal(bed.apply({ entry }).code, ErrorCode.OK);
+    assert.equal(fixture.apply({ entry }).code, ErrorCode.OK);
   };
   wrong(1);
-  assert.equal(bed.state.digestMismatchCount, 0, 'another version of the digest is not ours');
+  assert.equal(fixture.state.digestMismatchCount, 0, 'another version of the digest is not ours');
   wrong(2);
   wrong(2);
-  assert.equal(bed.state.digestMismatchCount, 2);
-  assert.equal(bed.state.digestMismatchZxid, 2);
+  assert.equal(fixture.state.digestMismatchCount, 2);
+  assert.equal(fixture.state.digestMismatchZxid, 2);
 });
 
 const sequential = createBody('/q/n', { flags: 2 });
@@ -325,42 +325,42 @@ const ON_THEIR_WAY: readonly [opcode: number, body: Body, code: ErrorName, name?
 ];
 
 test('trap 33: a write is validated against the in-flight writes of all sessions', () => {
-  const bed = new StateFixture();
-  bed.create('/p');
+  const fixture = new StateFixture();
+  fixture.create('/p');
   const prepared = ON_THEIR_WAY.map(([opcode, body, code], index) => {
-    const one = bed.prepare(opcode, body, index % 2 === 0 ? ALICE : BOB);
+    const one = fixture.prepare(opcode, body, index % 2 === 0 ? ALICE : BOB);
     assert.equal(errorName(one.code), code, `row ${index}`);
     return one;
   });
   for (const [index, one] of prepared.entries()) {
-    const reply = bed.commit(one);
+    const reply = fixture.commit(one);
     const name = ON_THEIR_WAY[index]?.[3];
     if (name !== undefined) assert.equal(reader(reply).string(), name);
   }
-  assert.equal(bed.data('/p'), 'y');
-  assert.equal(bed.state.pendingCount, 0);
+  assert.equal(fixture.data('/p'), 'y');
+  assert.equal(fixture.state.pendingCount, 0);
 });
 
 test('discardPending drops changes that will never be applied', () => {
-  const bed = new StateFixture();
-  bed.prepare(OpCode.create, CREATE_A);
-  bed.prepare(OpCode.create, createBody('/b'));
-  bed.state.discardPending();
-  bed.zxid = 0;
-  assert.equal(bed.create('/a'), '/a');
-  assert.equal(bed.write(OpCode.create, createBody('/b/c')).err, 'NONODE');
+  const fixture = new StateFixture();
+  fixture.prepare(OpCode.create, CREATE_A);
+  fixture.prepare(OpCode.create, createBody('/b'));
+  fixture.state.discardPending();
+  fixture.zxid = 0;
+  assert.equal(fixture.create('/a'), '/a');
+  assert.equal(fixture.write(OpCode.create, createBody('/b/c')).err, 'NONODE');
 });
 
 test('reset leaves an empty tree at zxid 0', () => {
-  const bed = new StateFixture();
-  const fresh = bed.dump();
-  bed.write(OpCode.createSession, (w) => w.int(1));
-  bed.create('/a', { flags: 1 });
-  bed.prepare(OpCode.create, createBody('/b'));
-  bed.state.reset();
-  bed.zxid = 0;
-  assert.deepEqual(bed.dump(), fresh);
-  assert.deepEqual(bed.state.digest(), { hi: 0, lo: 0x51c6d660, zxid: 0 });
-  assert.deepEqual([bed.state.database.sessions.size, bed.state.pendingCount], [0, 0]);
-  assert.equal(bed.create('/b'), '/b');
+  const fixture = new StateFixture();
+  const fresh = fixture.dump();
+  fixture.write(OpCode.createSession, (w) => w.int(1));
+  fixture.create('/a', { flags: 1 });
+  fixture.prepare(OpCode.create, createBody('/b'));
+  fixture.state.reset();
+  fixture.zxid = 0;
+  assert.deepEqual(fixture.dump(), fresh);
+  assert.deepEqual(fixture.state.digest(), { hi: 0, lo: 0x51c6d660, zxid: 0 });
+  assert.deepEqual([fixture.state.database.sessions.size, fixture.state.pendingCount], [0, 0]);
+  assert.equal(fixture.create('/b'), '/b');
 });

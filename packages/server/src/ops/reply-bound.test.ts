@@ -24,42 +24,45 @@ const readOf = (path: string): MultiOp => ({
 });
 
 test('a multiRead is refused as soon as its reply is too long', () => {
-  const bed = new StateFixture({ replyBytesMax: REPLY_BYTES_MAX });
-  bed.create('/big', { data: DATA });
+  const fixture = new StateFixture({ replyBytesMax: REPLY_BYTES_MAX });
+  fixture.create('/big', { data: DATA });
   const reads = (count: number) => multiBody(Array.from({ length: count }, () => readOf('/big')));
-  const fits = bed.read(OpCode.multiRead, reads(9));
+  const fits = fixture.read(OpCode.multiRead, reads(9));
   assert.equal(readMultiResponse(reader(fits))?.length, 9);
   const w = new JuteWriter(16);
-  const request = bed.request(OpCode.multiRead, reads(100_000));
-  assert.equal(bed.state.read(request, null, w), -5);
+  const request = fixture.request(OpCode.multiRead, reads(100_000));
+  assert.equal(fixture.state.read(request, null, w), -5);
   assert.equal(w.position, 0);
   assert.ok(w.buffer.length <= 4 * REPLY_BYTES_MAX, `It wrote ${w.buffer.length} bytes`);
 });
 
 test('a list with data is refused as soon as it is too long', () => {
-  const bed = keeperFixture({ replyBytesMax: REPLY_BYTES_MAX });
-  bed.create('/p');
-  for (let index = 0; index < 200; index++) bed.create(`/p/${index}`, { data: DATA });
-  const names = bed.read(OpCode.filteredListWithStatsAndData, listBody('/p'));
+  const fixture = keeperFixture({ replyBytesMax: REPLY_BYTES_MAX });
+  fixture.create('/p');
+  for (let index = 0; index < 200; index++) fixture.create(`/p/${index}`, { data: DATA });
+  const names = fixture.read(OpCode.filteredListWithStatsAndData, listBody('/p'));
   assert.equal(names.err, 'OK');
   const w = new JuteWriter(16);
   const body = listBody('/p', { withData: true });
-  const request = bed.request(OpCode.filteredListWithStatsAndData, body);
-  assert.equal(bed.state.read(request, null, w), -5);
+  const request = fixture.request(OpCode.filteredListWithStatsAndData, body);
+  assert.equal(fixture.state.read(request, null, w), -5);
   assert.ok(w.buffer.length <= 4 * REPLY_BYTES_MAX, `It wrote ${w.buffer.length} bytes`);
 });
 
 test('getEphemerals is refused as soon as its reply is too long', () => {
-  const bed = new StateFixture({ replyBytesMax: REPLY_BYTES_MAX });
-  for (let index = 0; index < 200; index++) bed.create(`/${index}-${DATA}`, { flags: 1 });
-  assert.equal(bed.read(OpCode.getEphemerals, pathBody('/7-')).err, 'OK');
+  const fixture = new StateFixture({ replyBytesMax: REPLY_BYTES_MAX });
+  for (let index = 0; index < 200; index++) fixture.create(`/${index}-${DATA}`, { flags: 1 });
+  assert.equal(fixture.read(OpCode.getEphemerals, pathBody('/7-')).err, 'OK');
   const w = new JuteWriter(16);
-  assert.equal(bed.state.read(bed.request(OpCode.getEphemerals, pathBody('/')), null, w), -5);
+  assert.equal(
+    fixture.state.read(fixture.request(OpCode.getEphemerals, pathBody('/')), null, w),
+    -5,
+  );
   assert.ok(w.buffer.length <= 4 * REPLY_BYTES_MAX, `It wrote ${w.buffer.length} bytes`);
 });
 
 test('a read of one znode is answered however long it is', () => {
-  const bed = new StateFixture({ replyBytesMax: REPLY_BYTES_MAX });
-  bed.create('/huge', { data: 'x'.repeat(2 * REPLY_BYTES_MAX) });
-  assert.equal(bed.read(OpCode.getData, pathWatchBody('/huge')).err, 'OK');
+  const fixture = new StateFixture({ replyBytesMax: REPLY_BYTES_MAX });
+  fixture.create('/huge', { data: 'x'.repeat(2 * REPLY_BYTES_MAX) });
+  assert.equal(fixture.read(OpCode.getData, pathWatchBody('/huge')).err, 'OK');
 });

@@ -104,17 +104,17 @@ interface Damage {
   readonly cut: number;
 }
 
-function newBed(): { bed: StateFixture; watcher: TestWatcher } {
-  const bed = new StateFixture({ extendedTypes: true, keeper: { availabilityZone: 'z' } });
+function newFixture(): { fixture: StateFixture; watcher: TestWatcher } {
+  const fixture = new StateFixture({ extendedTypes: true, keeper: { availabilityZone: 'z' } });
   const watcher = new TestWatcher(1);
-  bed.state.addWatcher(watcher);
-  bed.create('/n');
-  bed.create('/e', { flags: 1 });
-  return { bed, watcher };
+  fixture.state.addWatcher(watcher);
+  fixture.create('/n');
+  fixture.create('/e', { flags: 1 });
+  return { fixture, watcher };
 }
 
-function damagedBody(bed: StateFixture, opcode: number, body: Body, how: Damage): Body {
-  const { buffer, start, end } = bed.request(opcode, body);
+function damagedBody(fixture: StateFixture, opcode: number, body: Body, how: Damage): Body {
+  const { buffer, start, end } = fixture.request(opcode, body);
   const bytes = damaged(buffer.slice(start, end), 0, how);
   return (w) => w.raw(bytes, 0, bytes.length);
 }
@@ -122,15 +122,15 @@ function damagedBody(bed: StateFixture, opcode: number, body: Body, how: Damage)
 test('damaged requests get a reply', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(), damage), { maxLength: 12 }), (rows) => {
-      const { bed, watcher } = newBed();
+      const { fixture, watcher } = newFixture();
       for (const [choice, how] of rows) {
         const [read, readBody] = READS[choice % READS.length] ?? [0, pathBody('')];
         const [write, writeBody] = WRITES[choice % WRITES.length] ?? [0, pathBody('')];
-        bed.read(read, damagedBody(bed, read, readBody, how), ALICE, watcher);
-        bed.write(write, damagedBody(bed, write, writeBody, how));
+        fixture.read(read, damagedBody(fixture, read, readBody, how), ALICE, watcher);
+        fixture.write(write, damagedBody(fixture, write, writeBody, how));
       }
-      assert.equal(bed.state.pendingCount, 0);
-      assert.equal(bed.state.database.tree.nodes.count, bed.dump().length);
+      assert.equal(fixture.state.pendingCount, 0);
+      assert.equal(fixture.state.database.tree.nodes.count, fixture.dump().length);
     }),
     { numRuns: RUNS },
   );
@@ -139,14 +139,14 @@ test('damaged requests get a reply', () => {
 test('damaged transactions are applied or reported', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(), damage), { maxLength: 12 }), (rows) => {
-      const { bed } = newBed();
+      const { fixture } = newFixture();
       for (const [choice, how] of rows) {
         const [opcode, body] = WRITES[choice % WRITES.length] ?? [0, pathBody('')];
-        const { entry } = bed.prepare(opcode, body);
-        bed.state.discardPending();
-        bed.apply({ entry: damaged(entry, 28, how) });
+        const { entry } = fixture.prepare(opcode, body);
+        fixture.state.discardPending();
+        fixture.apply({ entry: damaged(entry, 28, how) });
       }
-      assert.equal(bed.state.database.tree.nodes.count, bed.dump().length);
+      assert.equal(fixture.state.database.tree.nodes.count, fixture.dump().length);
     }),
     { numRuns: RUNS },
   );

@@ -36,14 +36,14 @@ function setWatchesBody(
 
 test('trap 50: setWatches compares mzxid for data and pzxid for children', () => {
   for (const opcode of [OpCode.setWatches, OpCode.setWatches2]) {
-    const { bed, watcher } = bedWithWatcher();
-    for (const path of ['/old', '/set', '/bred', '/again', '/last']) bed.create(path);
-    const seen = bed.zxid;
-    bed.setData('/set', 'x');
-    bed.create('/bred/c');
-    bed.delete('/again');
-    bed.create('/again');
-    bed.create('/new');
+    const { fixture, watcher } = bedWithWatcher();
+    for (const path of ['/old', '/set', '/bred', '/again', '/last']) fixture.create(path);
+    const seen = fixture.zxid;
+    fixture.setData('/set', 'x');
+    fixture.create('/bred/c');
+    fixture.delete('/again');
+    fixture.create('/again');
+    fixture.create('/new');
     const lists = {
       data: ['/old', '/set', '/bred', '/again', '/last', '/gone'],
       exist: ['/old', '/absent', '/new'],
@@ -51,7 +51,7 @@ test('trap 50: setWatches compares mzxid for data and pzxid for children', () =>
       persistent: ['/set'],
       recursive: ['/bred'],
     };
-    const reply = bed.read(opcode, setWatchesBody(seen, lists, opcode), ALICE, watcher);
+    const reply = fixture.read(opcode, setWatchesBody(seen, lists, opcode), ALICE, watcher);
     assert.deepEqual([reply.err, reply.body.length], ['OK', 0]);
     assert.deepEqual(watcher.take(), [
       'changed /set -1',
@@ -63,7 +63,7 @@ test('trap 50: setWatches compares mzxid for data and pzxid for children', () =>
       'children /again -1',
       'deleted /gone -1',
     ]);
-    const { watches } = bed.state.database;
+    const { watches } = fixture.state.database;
     const set = (path: string, type: number): boolean => watches.has(path, 7, type);
     const isNew = opcode === OpCode.setWatches2;
     assert.deepEqual([set('/old', 2), set('/old', 1)], [true, true]);
@@ -75,25 +75,25 @@ test('trap 50: setWatches compares mzxid for data and pzxid for children', () =>
 });
 
 test('trap 49: restored persistent watches replay no missed events, but fire on new ones', () => {
-  const { bed, watcher } = bedWithWatcher();
-  bed.create('/a');
-  const seen = bed.zxid;
-  bed.setData('/a', 'x');
-  bed.create('/a/b');
-  bed.delete('/a/b');
+  const { fixture, watcher } = bedWithWatcher();
+  fixture.create('/a');
+  const seen = fixture.zxid;
+  fixture.setData('/a', 'x');
+  fixture.create('/a/b');
+  fixture.delete('/a/b');
   const body = setWatchesBody(seen, { persistent: ['/a', '/gone'], recursive: ['/a', '/'] });
-  assert.equal(bed.read(OpCode.setWatches2, body, ALICE, watcher).err, 'OK');
+  assert.equal(fixture.read(OpCode.setWatches2, body, ALICE, watcher).err, 'OK');
   assert.deepEqual(watcher.take(), []);
-  bed.setData('/a', 'y');
-  bed.create('/gone');
+  fixture.setData('/a', 'y');
+  fixture.create('/gone');
   assert.deepEqual(watcher.take(), ['changed /a 5', 'created /gone 6']);
 });
 
 test('setWatches sends no event and sets no watch for a znode without READ', () => {
-  const { bed, watcher } = bedWithWatcher();
-  bed.create('/locked', { acl: worldAcl(Perms.ALL & ~Perms.READ) });
-  bed.create('/open', { acl: worldAcl(Perms.READ) });
-  bed.create('/locked/child');
+  const { fixture, watcher } = bedWithWatcher();
+  fixture.create('/locked', { acl: worldAcl(Perms.ALL & ~Perms.READ) });
+  fixture.create('/open', { acl: worldAcl(Perms.READ) });
+  fixture.create('/locked/child');
   const paths = ['/locked', '/open', '/gone'];
   const rows: readonly [Lists, string[]][] = [
     [{ data: paths }, ['changed /open -1', 'deleted /gone -1']],
@@ -102,10 +102,10 @@ test('setWatches sends no event and sets no watch for a znode without READ', () 
   ];
   for (const [lists, told] of rows) {
     const body = setWatchesBody(0, lists);
-    assert.equal(bed.read(OpCode.setWatches2, body, ALICE, watcher).err, 'OK');
+    assert.equal(fixture.read(OpCode.setWatches2, body, ALICE, watcher).err, 'OK');
     assert.deepEqual(watcher.take(), told);
   }
-  assert.equal(bed.state.database.watches.pathCount, 0);
+  assert.equal(fixture.state.database.watches.pathCount, 0);
 });
 
 test('setWatches processes the lists before a null list, and then stops', () => {
@@ -114,8 +114,8 @@ test('setWatches processes the lists before a null list, and then stops', () => 
     [OpCode.setWatches2, 5],
   ] as const) {
     for (let nullAt = 0; nullAt < listCount; nullAt++) {
-      const { bed, watcher } = bedWithWatcher();
-      bed.create('/a');
+      const { fixture, watcher } = bedWithWatcher();
+      fixture.create('/a');
       const body: Body = (w) => {
         w.zxid(0);
         for (let index = 0; index < listCount; index++) {
@@ -123,20 +123,20 @@ test('setWatches processes the lists before a null list, and then stops', () => 
           if (index !== nullAt) w.string('/a');
         }
       };
-      assert.equal(bed.read(opcode, body, ALICE, watcher).err, 'MARSHALLINGERROR');
+      assert.equal(fixture.read(opcode, body, ALICE, watcher).err, 'MARSHALLINGERROR');
       const told = ['changed /a -1', 'created /a -1', 'children /a -1'];
       assert.deepEqual(watcher.take(), told.slice(0, nullAt));
-      assert.equal(bed.state.database.watches.has('/a', watcher.watcherId, 4), nullAt > 3);
+      assert.equal(fixture.state.database.watches.has('/a', watcher.watcherId, 4), nullAt > 3);
     }
   }
 });
 
 test('a truncated setWatches has no effect', () => {
-  const { bed, watcher } = bedWithWatcher();
+  const { fixture, watcher } = bedWithWatcher();
   const whole = new JuteWriter();
   setWatchesBody(0, { data: ['/a'], recursive: ['/b'] })(whole);
   const cut: Body = (w) => w.raw(whole.buffer, 0, 17);
-  assert.equal(bed.read(OpCode.setWatches2, cut, ALICE, watcher).err, 'MARSHALLINGERROR');
+  assert.equal(fixture.read(OpCode.setWatches2, cut, ALICE, watcher).err, 'MARSHALLINGERROR');
   assert.deepEqual(watcher.take(), []);
-  assert.equal(bed.state.database.watches.pathCount, 0);
+  assert.equal(fixture.state.database.watches.pathCount, 0);
 });

@@ -1,5 +1,5 @@
 /**
- * StateFixture: a fixture that drives a replicated state as a peer does, for this module's tests.
+ * Drives a replicated state as a peer does, for this module's tests.
  * It assigns zxids, keeps the transactions' bytes, and decodes replies into records.
  */
 
@@ -320,9 +320,9 @@ export class TestWatcher implements Watcher {
 }
 
 /** A state with a watcher that it knows. */
-export function bedWithWatcher(): { bed: StateFixture; watcher: TestWatcher } {
-  const bed = new StateFixture();
+export function bedWithWatcher(): { fixture: StateFixture; watcher: TestWatcher } {
+  const fixture = new StateFixture();
   const watcher = new TestWatcher(7);
-  bed.state.addWatcher(watcher);
-  return { bed, watcher };
+  fixture.state.addWatcher(watcher);
+  return { fixture, watcher };
 }

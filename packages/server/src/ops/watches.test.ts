@@ -28,41 +28,41 @@ import {
   worldAcl,
 } from './state-fixture.test-kit.ts';
 
-function addWatch(bed: StateFixture, watcher: TestWatcher, path: string, mode: number): void {
-  const reply = bed.read(OpCode.addWatch, pathVersionBody(path, mode), ALICE, watcher);
+function addWatch(fixture: StateFixture, watcher: TestWatcher, path: string, mode: number): void {
+  const reply = fixture.read(OpCode.addWatch, pathVersionBody(path, mode), ALICE, watcher);
   assert.equal(bytesToHex(reply.body), '00000000');
 }
 
-function watchBy(bed: StateFixture, watcher: TestWatcher, opcode: number, path: string): void {
-  bed.read(opcode, pathWatchBody(path, true), ALICE, watcher);
+function watchBy(fixture: StateFixture, watcher: TestWatcher, opcode: number, path: string): void {
+  fixture.read(opcode, pathWatchBody(path, true), ALICE, watcher);
 }
 
 test('one-shot watches fire once, for their event type, with the zxid of the transaction', () => {
-  const { bed, watcher } = bedWithWatcher();
-  watchBy(bed, watcher, OpCode.exists, '/n');
-  bed.create('/n');
+  const { fixture, watcher } = bedWithWatcher();
+  watchBy(fixture, watcher, OpCode.exists, '/n');
+  fixture.create('/n');
   assert.deepEqual(watcher.take(), ['created /n 1']);
-  bed.setData('/n', 'x');
+  fixture.setData('/n', 'x');
   assert.deepEqual(watcher.take(), []);
-  watchBy(bed, watcher, OpCode.getData, '/n');
-  bed.create('/n/c');
+  watchBy(fixture, watcher, OpCode.getData, '/n');
+  fixture.create('/n/c');
   assert.deepEqual(watcher.take(), []);
-  bed.setData('/n', 'x');
+  fixture.setData('/n', 'x');
   assert.deepEqual(watcher.take(), ['changed /n 4']);
-  watchBy(bed, watcher, OpCode.getChildren, '/n');
-  bed.setData('/n', 'y');
-  bed.setData('/n/c', 'y');
+  watchBy(fixture, watcher, OpCode.getChildren, '/n');
+  fixture.setData('/n', 'y');
+  fixture.setData('/n/c', 'y');
   assert.deepEqual(watcher.take(), []);
-  bed.delete('/n/c');
+  fixture.delete('/n/c');
   assert.deepEqual(watcher.take(), ['children /n 7']);
-  bed.create('/n/d');
+  fixture.create('/n/d');
   assert.deepEqual(watcher.take(), []);
 });
 
 test('a watch on a path that is invalid UTF-8 is matched by the same bytes', () => {
-  const { bed, watcher } = bedWithWatcher();
+  const { fixture, watcher } = bedWithWatcher();
   const ask = (opcode: number, last: number): string =>
-    bed.read(
+    fixture.read(
       opcode,
       (w) => {
         w.bytes(Uint8Array.of(0x2f, 0xff));
@@ -78,73 +78,73 @@ test('a watch on a path that is invalid UTF-8 is matched by the same bytes', () 
 });
 
 test('trap 51: an exists watch on a missing znode is a data watch', () => {
-  const { bed, watcher } = bedWithWatcher();
+  const { fixture, watcher } = bedWithWatcher();
   const ask = (opcode: number, type: number): string =>
-    bed.read(opcode, pathVersionBody('/m', type), ALICE, watcher).err;
+    fixture.read(opcode, pathVersionBody('/m', type), ALICE, watcher).err;
   const isThere = (type: number): string => ask(OpCode.checkWatches, type);
-  watchBy(bed, watcher, OpCode.exists, '/m');
+  watchBy(fixture, watcher, OpCode.exists, '/m');
   assert.deepEqual([WatcherType.DATA, WatcherType.CHILDREN].map(isThere), ['OK', 'NOWATCHER']);
   assert.equal(ask(OpCode.removeWatches, WatcherType.DATA), 'OK');
-  bed.create('/m');
+  fixture.create('/m');
   assert.deepEqual(watcher.take(), []);
   // Whatever happens first to the znode is what it tells, and it is one with that of getData.
-  watchBy(bed, watcher, OpCode.exists, '/n');
-  watchBy(bed, watcher, OpCode.exists, '/n');
-  bed.create('/n');
-  watchBy(bed, watcher, OpCode.exists, '/n');
-  watchBy(bed, watcher, OpCode.getData, '/n');
-  bed.setData('/n', 'x');
-  watchBy(bed, watcher, OpCode.exists, '/n');
-  bed.delete('/n');
+  watchBy(fixture, watcher, OpCode.exists, '/n');
+  watchBy(fixture, watcher, OpCode.exists, '/n');
+  fixture.create('/n');
+  watchBy(fixture, watcher, OpCode.exists, '/n');
+  watchBy(fixture, watcher, OpCode.getData, '/n');
+  fixture.setData('/n', 'x');
+  watchBy(fixture, watcher, OpCode.exists, '/n');
+  fixture.delete('/n');
   assert.deepEqual(watcher.take(), ['created /n 2', 'changed /n 3', 'deleted /n 4']);
 });
 
 test('a read that fails sets no watch, except exists of a missing znode', () => {
-  const { bed, watcher } = bedWithWatcher();
-  bed.create('/locked', { acl: worldAcl(30) });
+  const { fixture, watcher } = bedWithWatcher();
+  fixture.create('/locked', { acl: worldAcl(30) });
   for (const opcode of [OpCode.exists, OpCode.getData, OpCode.getChildren, OpCode.getChildren2]) {
-    watchBy(bed, watcher, opcode, '/locked');
-    if (opcode !== OpCode.exists) watchBy(bed, watcher, opcode, '/missing');
+    watchBy(fixture, watcher, opcode, '/locked');
+    if (opcode !== OpCode.exists) watchBy(fixture, watcher, opcode, '/missing');
   }
-  assert.equal(bed.state.database.watches.pathCount, 0);
+  assert.equal(fixture.state.database.watches.pathCount, 0);
 });
 
 /** Every watch that one connection can have on a znode; none of getData where there is none. */
-function watchAll(bed: StateFixture, watcher: TestWatcher, path: string): void {
+function watchAll(fixture: StateFixture, watcher: TestWatcher, path: string): void {
   for (const opcode of [OpCode.exists, OpCode.getData, OpCode.getChildren, OpCode.getChildren2]) {
-    watchBy(bed, watcher, opcode, path);
+    watchBy(fixture, watcher, opcode, path);
   }
-  for (const mode of Object.values(AddWatchMode)) addWatch(bed, watcher, path, mode);
+  for (const mode of Object.values(AddWatchMode)) addWatch(fixture, watcher, path, mode);
 }
 
 test('trap 43: one frame per trigger, and a delete consumes both data and child watches', () => {
-  const { bed, watcher } = bedWithWatcher();
+  const { fixture, watcher } = bedWithWatcher();
   const triggers: readonly [act: () => void, told: string[]][] = [
-    [() => bed.create('/n'), ['created /n 1', 'children / 1']],
-    [() => bed.setData('/n', 'x'), ['changed /n 2']],
-    [() => bed.create('/n/c'), ['created /n/c 3', 'children /n 3']],
-    [() => bed.delete('/n/c'), ['deleted /n/c 4', 'children /n 4']],
-    [() => bed.delete('/n'), ['deleted /n 5', 'children / 5']],
+    [() => fixture.create('/n'), ['created /n 1', 'children / 1']],
+    [() => fixture.setData('/n', 'x'), ['changed /n 2']],
+    [() => fixture.create('/n/c'), ['created /n/c 3', 'children /n 3']],
+    [() => fixture.delete('/n/c'), ['deleted /n/c 4', 'children /n 4']],
+    [() => fixture.delete('/n'), ['deleted /n 5', 'children / 5']],
   ];
   for (const [act, told] of triggers) {
-    for (const path of ['/', '/n']) watchAll(bed, watcher, path);
+    for (const path of ['/', '/n']) watchAll(fixture, watcher, path);
     act();
     assert.deepEqual(watcher.take(), told);
   }
-  const { watches } = bed.state.database;
+  const { watches } = fixture.state.database;
   const types = [WatcherType.DATA, WatcherType.CHILDREN, WatcherType.PERSISTENT];
   const isThere = types.map((type) => watches.has('/n', 7, type));
   assert.deepEqual(isThere, [false, false, true], 'only what is persistent is left');
 });
 
 test('events of one change come in the order of the protocol', () => {
-  const { bed, watcher } = bedWithWatcher();
-  addWatch(bed, watcher, '/', AddWatchMode.PERSISTENT);
-  addWatch(bed, watcher, '/n', AddWatchMode.PERSISTENT);
-  bed.create('/n');
-  bed.setData('/n', '');
-  bed.delete('/n');
-  bed.create('/n');
+  const { fixture, watcher } = bedWithWatcher();
+  addWatch(fixture, watcher, '/', AddWatchMode.PERSISTENT);
+  addWatch(fixture, watcher, '/n', AddWatchMode.PERSISTENT);
+  fixture.create('/n');
+  fixture.setData('/n', '');
+  fixture.delete('/n');
+  fixture.create('/n');
   assert.deepEqual(watcher.take(), [
     'created /n 1',
     'children / 1',
@@ -157,15 +157,15 @@ test('events of one change come in the order of the protocol', () => {
 });
 
 test('trap 48: recursive watches match by path component, and / matches everything', () => {
-  const { bed, watcher } = bedWithWatcher();
-  addWatch(bed, watcher, '/a', AddWatchMode.PERSISTENT_RECURSIVE);
-  bed.create('/ab');
-  bed.create('/a');
-  bed.create('/a/b');
-  bed.create('/a/b/c');
-  bed.setData('/a/b/c', 'x');
-  bed.delete('/a/b/c');
-  bed.setData('/', 'above');
+  const { fixture, watcher } = bedWithWatcher();
+  addWatch(fixture, watcher, '/a', AddWatchMode.PERSISTENT_RECURSIVE);
+  fixture.create('/ab');
+  fixture.create('/a');
+  fixture.create('/a/b');
+  fixture.create('/a/b/c');
+  fixture.setData('/a/b/c', 'x');
+  fixture.delete('/a/b/c');
+  fixture.setData('/', 'above');
   assert.deepEqual(watcher.take(), [
     'created /a 2',
     'created /a/b 3',
@@ -173,27 +173,27 @@ test('trap 48: recursive watches match by path component, and / matches everythi
     'changed /a/b/c 5',
     'deleted /a/b/c 6',
   ]);
-  addWatch(bed, watcher, '/', AddWatchMode.PERSISTENT_RECURSIVE);
+  addWatch(fixture, watcher, '/', AddWatchMode.PERSISTENT_RECURSIVE);
   for (const path of ['/', '/ab', '/a', '/a/b', '/zookeeper/quota']) {
-    bed.setData(path, 'y');
-    assert.deepEqual(watcher.take(), [`changed ${path} ${bed.zxid}`]);
+    fixture.setData(path, 'y');
+    assert.deepEqual(watcher.take(), [`changed ${path} ${fixture.zxid}`]);
   }
-  bed.create('/ab/x');
-  assert.deepEqual(watcher.take(), [`created /ab/x ${bed.zxid}`]);
+  fixture.create('/ab/x');
+  assert.deepEqual(watcher.take(), [`created /ab/x ${fixture.zxid}`]);
 });
 
 test('the watches of a multi fire per operation, all with its zxid', () => {
-  const { bed, watcher } = bedWithWatcher();
-  addWatch(bed, watcher, '/', AddWatchMode.PERSISTENT_RECURSIVE);
+  const { fixture, watcher } = bedWithWatcher();
+  addWatch(fixture, watcher, '/', AddWatchMode.PERSISTENT_RECURSIVE);
   const acl = worldAcl(31);
   const ops: MultiOp[] = [
     { type: OpCode.create, request: { path: '/a', data: null, acl, flags: 0 } },
     { type: OpCode.setData, request: { path: '/a', data: null, version: 0 } },
     { type: OpCode.delete, request: { path: '/a', version: 1 } },
   ];
-  bed.write(OpCode.multi, multiBody(ops));
+  fixture.write(OpCode.multi, multiBody(ops));
   assert.deepEqual(watcher.take(), ['created /a 1', 'changed /a 1', 'deleted /a 1']);
-  bed.write(
+  fixture.write(
     OpCode.multi,
     multiBody([...ops, { type: OpCode.check, request: { path: '/missing', version: 0 } }]),
   );
@@ -201,21 +201,21 @@ test('the watches of a multi fire per operation, all with its zxid', () => {
 });
 
 test('trap 46: a writer that watches its own znode gets the event before the reply', () => {
-  const { bed, watcher } = bedWithWatcher();
-  bed.create('/n', { flags: 1 });
-  watchBy(bed, watcher, OpCode.getData, '/n');
-  const prepared = bed.prepare(OpCode.setData, setDataBody('/n', 'x'));
-  bed.apply(prepared);
+  const { fixture, watcher } = bedWithWatcher();
+  fixture.create('/n', { flags: 1 });
+  watchBy(fixture, watcher, OpCode.getData, '/n');
+  const prepared = fixture.prepare(OpCode.setData, setDataBody('/n', 'x'));
+  fixture.apply(prepared);
   assert.deepEqual(watcher.take(), ['changed /n 2']);
-  watchBy(bed, watcher, OpCode.getData, '/n');
-  bed.apply(bed.prepare(OpCode.closeSession, NO_BODY));
+  watchBy(fixture, watcher, OpCode.getData, '/n');
+  fixture.apply(fixture.prepare(OpCode.closeSession, NO_BODY));
   assert.deepEqual(watcher.take(), ['deleted /n 3']);
 });
 
 test('replay fires nothing and leaves the watches alone', () => {
-  const { bed, watcher } = bedWithWatcher();
-  watchBy(bed, watcher, OpCode.exists, '/n');
-  const { entry } = bed.prepare(OpCode.create, (w) => {
+  const { fixture, watcher } = bedWithWatcher();
+  watchBy(fixture, watcher, OpCode.exists, '/n');
+  const { entry } = fixture.prepare(OpCode.create, (w) => {
     w.string('/n');
     w.bytes(null);
     w.int(1);
@@ -224,23 +224,23 @@ test('replay fires nothing and leaves the watches alone', () => {
     w.string('anyone');
     w.int(0);
   });
-  assert.equal(bed.state.replay(entry, 0, entry.length).isMalformed, false);
-  assert.ok(bed.stat('/n') !== null);
+  assert.equal(fixture.state.replay(entry, 0, entry.length).isMalformed, false);
+  assert.ok(fixture.stat('/n') !== null);
   assert.deepEqual(watcher.take(), []);
-  assert.equal(bed.state.database.watches.has('/n', 7, WatcherType.DATA), true);
+  assert.equal(fixture.state.database.watches.has('/n', 7, WatcherType.DATA), true);
 });
 
 test('trap 44: watches are removed when the connection closes', () => {
-  const { bed, watcher } = bedWithWatcher();
-  bed.create('/n');
-  for (const path of ['/', '/n', '/m']) watchAll(bed, watcher, path);
-  bed.state.removeWatcher(watcher);
-  assert.equal(bed.state.database.watches.pathCount, 0);
+  const { fixture, watcher } = bedWithWatcher();
+  fixture.create('/n');
+  for (const path of ['/', '/n', '/m']) watchAll(fixture, watcher, path);
+  fixture.state.removeWatcher(watcher);
+  assert.equal(fixture.state.database.watches.pathCount, 0);
   const again = new TestWatcher(7);
-  bed.state.addWatcher(again);
-  bed.create('/m');
-  bed.setData('/n', 'x');
-  bed.create('/n/c');
+  fixture.state.addWatcher(again);
+  fixture.create('/m');
+  fixture.setData('/n', 'x');
+  fixture.create('/n/c');
   assert.deepEqual([watcher.take(), again.take()], [[], []]);
 });
 
@@ -249,83 +249,89 @@ const DENIED: readonly [
   name: string,
   opcode: number,
   path: string,
-  act: (bed: StateFixture) => void,
+  act: (fixture: StateFixture) => void,
 ][] = [
-  ['a change', OpCode.getData, '/p/n', (bed) => bed.setData('/p/n', 'secret')],
-  ['a change after exists', OpCode.exists, '/p/n', (bed) => bed.setData('/p/n', 'secret')],
-  ['a delete', OpCode.getData, '/p/n', (bed) => bed.delete('/p/n')],
-  ['a delete, for its children', OpCode.getChildren, '/p/n', (bed) => bed.delete('/p/n')],
-  ['a new child', OpCode.getChildren, '/p', (bed) => bed.create('/p/c')],
-  ['a child less', OpCode.getChildren2, '/p', (bed) => bed.delete('/p/n')],
-  ['a create', OpCode.exists, '/p/new', (bed) => bed.create('/p/new', { acl: worldAcl(30) })],
+  ['a change', OpCode.getData, '/p/n', (fixture) => fixture.setData('/p/n', 'secret')],
+  ['a change after exists', OpCode.exists, '/p/n', (fixture) => fixture.setData('/p/n', 'secret')],
+  ['a delete', OpCode.getData, '/p/n', (fixture) => fixture.delete('/p/n')],
+  ['a delete, for its children', OpCode.getChildren, '/p/n', (fixture) => fixture.delete('/p/n')],
+  ['a new child', OpCode.getChildren, '/p', (fixture) => fixture.create('/p/c')],
+  ['a child less', OpCode.getChildren2, '/p', (fixture) => fixture.delete('/p/n')],
+  [
+    'a create',
+    OpCode.exists,
+    '/p/new',
+    (fixture) => fixture.create('/p/new', { acl: worldAcl(30) }),
+  ],
 ];
 
 test('trap 47: an event without READ permission is suppressed, and its watch is removed', () => {
   for (const [name, opcode, path, act] of DENIED) {
     for (const perms of [30, 31]) {
-      const { bed, watcher } = bedWithWatcher();
-      bed.create('/p');
-      bed.create('/p/n');
-      watchBy(bed, watcher, opcode, path);
-      for (const one of ['/p/n', '/p']) bed.write(OpCode.setACL, setAclBody(one, worldAcl(perms)));
-      act(bed);
+      const { fixture, watcher } = bedWithWatcher();
+      fixture.create('/p');
+      fixture.create('/p/n');
+      watchBy(fixture, watcher, opcode, path);
+      for (const one of ['/p/n', '/p'])
+        fixture.write(OpCode.setACL, setAclBody(one, worldAcl(perms)));
+      act(fixture);
       const isHeldBack = perms === 30 || path === '/p/new';
       assert.equal(watcher.take().length, isHeldBack ? 0 : 1, `${name} with perms ${perms}`);
-      assert.equal(bed.state.database.watches.pathCount, 0, `${name} leaves its watch`);
+      assert.equal(fixture.state.database.watches.pathCount, 0, `${name} leaves its watch`);
     }
   }
 });
 
 test('an event is filtered by the ACL of its znode, using the current identities', () => {
-  const { bed, watcher } = bedWithWatcher();
+  const { fixture, watcher } = bedWithWatcher();
   const bob = { scheme: 'digest', id: 'bob:secret' };
-  bed.create('/p', { acl: [...worldAcl(30), { perms: 1, ...bob }] });
-  addWatch(bed, watcher, '/p', AddWatchMode.PERSISTENT);
-  addWatch(bed, watcher, '/p/c', AddWatchMode.PERSISTENT);
-  bed.create('/p/c', { acl: worldAcl(31) });
+  fixture.create('/p', { acl: [...worldAcl(30), { perms: 1, ...bob }] });
+  addWatch(fixture, watcher, '/p', AddWatchMode.PERSISTENT);
+  addWatch(fixture, watcher, '/p/c', AddWatchMode.PERSISTENT);
+  fixture.create('/p/c', { acl: worldAcl(31) });
   assert.deepEqual(watcher.take(), ['created /p/c 2'], 'the new ACL, and the parent for children');
-  bed.write(OpCode.setACL, setAclBody('/p/c', worldAcl(30)));
-  bed.delete('/p/c');
+  fixture.write(OpCode.setACL, setAclBody('/p/c', worldAcl(30)));
+  fixture.delete('/p/c');
   assert.deepEqual(watcher.take(), [], 'the last ACL of what is deleted');
   watcher.identities = [...ALICE.identities, bob];
-  bed.create('/p/c', { acl: worldAcl(30) });
+  fixture.create('/p/c', { acl: worldAcl(30) });
   assert.deepEqual(watcher.take(), ['children /p 5']);
 });
 
 test('two watchers are both notified', () => {
-  const { bed, watcher } = bedWithWatcher();
+  const { fixture, watcher } = bedWithWatcher();
   const other = new TestWatcher(8, BOB.identities);
-  bed.state.addWatcher(other);
-  watchBy(bed, watcher, OpCode.exists, '/n');
-  watchBy(bed, other, OpCode.exists, '/n');
-  bed.create('/n');
+  fixture.state.addWatcher(other);
+  watchBy(fixture, watcher, OpCode.exists, '/n');
+  watchBy(fixture, other, OpCode.exists, '/n');
+  fixture.create('/n');
   assert.deepEqual([watcher.take(), other.take()], [['created /n 1'], ['created /n 1']]);
 });
 
 test('a watch on the empty path is not a watch on the root', () => {
-  const { bed, watcher } = bedWithWatcher();
-  watchBy(bed, watcher, OpCode.getChildren, '');
-  watchBy(bed, watcher, OpCode.getData, '');
-  bed.create('/n');
-  bed.setData('/', 'x');
+  const { fixture, watcher } = bedWithWatcher();
+  watchBy(fixture, watcher, OpCode.getChildren, '');
+  watchBy(fixture, watcher, OpCode.getData, '');
+  fixture.create('/n');
+  fixture.setData('/', 'x');
   assert.deepEqual(watcher.take(), []);
 });
 
 test('addWatch accepts any non-null path, but only known modes', () => {
-  const { bed, watcher } = bedWithWatcher();
-  for (const path of ['/missing', 'odd//path', '']) addWatch(bed, watcher, path, 1);
+  const { fixture, watcher } = bedWithWatcher();
+  for (const path of ['/missing', 'odd//path', '']) addWatch(fixture, watcher, path, 1);
   for (const mode of [-1, 2]) {
-    const reply = bed.read(OpCode.addWatch, pathVersionBody('/n', mode), ALICE, watcher);
+    const reply = fixture.read(OpCode.addWatch, pathVersionBody('/n', mode), ALICE, watcher);
     assert.equal(reply.err, 'MARSHALLINGERROR');
   }
-  assert.equal(bed.read(OpCode.addWatch, pathVersionBody(null, 0)).err, 'MARSHALLINGERROR');
+  assert.equal(fixture.read(OpCode.addWatch, pathVersionBody(null, 0)).err, 'MARSHALLINGERROR');
 });
 
 test('a null path has no watch of any type', () => {
-  const { bed, watcher } = bedWithWatcher();
+  const { fixture, watcher } = bedWithWatcher();
   for (const opcode of [OpCode.checkWatches, OpCode.removeWatches]) {
     const codes = [0, 1, 3, 5, 6].map((type) => {
-      return bed.read(opcode, pathVersionBody(null, type), ALICE, watcher).err;
+      return fixture.read(opcode, pathVersionBody(null, type), ALICE, watcher).err;
     });
     const [bad, none] = ['MARSHALLINGERROR', 'NOWATCHER'];
     assert.deepEqual(codes, [bad, none, none, none, bad]);
@@ -341,18 +347,18 @@ const LETTERS: readonly [string, number][] = [
 
 /** Sets one watch of each mode, asks by `opcode` and type, and lists the types that are left. */
 function askFor(opcode: number, type: number, modes: string): [string, string] {
-  const { bed, watcher } = bedWithWatcher();
-  bed.create('/n');
-  if (modes.includes('d')) watchBy(bed, watcher, OpCode.getData, '/n');
-  if (modes.includes('c')) watchBy(bed, watcher, OpCode.getChildren, '/n');
-  if (modes.includes('p')) addWatch(bed, watcher, '/n', AddWatchMode.PERSISTENT);
-  if (modes.includes('r')) addWatch(bed, watcher, '/n', AddWatchMode.PERSISTENT_RECURSIVE);
-  const reply = bed.read(opcode, pathVersionBody('/n', type), ALICE, watcher);
+  const { fixture, watcher } = bedWithWatcher();
+  fixture.create('/n');
+  if (modes.includes('d')) watchBy(fixture, watcher, OpCode.getData, '/n');
+  if (modes.includes('c')) watchBy(fixture, watcher, OpCode.getChildren, '/n');
+  if (modes.includes('p')) addWatch(fixture, watcher, '/n', AddWatchMode.PERSISTENT);
+  if (modes.includes('r')) addWatch(fixture, watcher, '/n', AddWatchMode.PERSISTENT_RECURSIVE);
+  const reply = fixture.read(opcode, pathVersionBody('/n', type), ALICE, watcher);
   assert.equal(reply.body.length, 0);
   assert.deepEqual(watcher.take(), []);
   let left = '';
   for (const [letter, one] of LETTERS) {
-    if (bed.state.database.watches.has('/n', 7, one)) left += letter;
+    if (fixture.state.database.watches.has('/n', 7, one)) left += letter;
   }
   return [reply.err, left];
 }
@@ -381,18 +387,18 @@ test('checkWatches and removeWatches support all five watcher types', () => {
 });
 
 test('trap 52: removing a persistent watch also stops its child events', () => {
-  const { bed, watcher } = bedWithWatcher();
-  addWatch(bed, watcher, '/', AddWatchMode.PERSISTENT);
-  bed.create('/a');
+  const { fixture, watcher } = bedWithWatcher();
+  addWatch(fixture, watcher, '/', AddWatchMode.PERSISTENT);
+  fixture.create('/a');
   assert.deepEqual(watcher.take(), ['children / 1']);
   const body = pathVersionBody('/', WatcherType.PERSISTENT);
-  const ask = (opcode: number): string => bed.read(opcode, body, ALICE, watcher).err;
+  const ask = (opcode: number): string => fixture.read(opcode, body, ALICE, watcher).err;
   assert.deepEqual([OpCode.checkWatches, OpCode.removeWatches].map(ask), ['OK', 'OK']);
   assert.deepEqual([OpCode.checkWatches, OpCode.removeWatches].map(ask), [
     'NOWATCHER',
     'NOWATCHER',
   ]);
-  bed.create('/b');
-  bed.setData('/', 'x');
+  fixture.create('/b');
+  fixture.setData('/', 'x');
   assert.deepEqual(watcher.take(), []);
 });

@@ -27,20 +27,20 @@ import {
 import type { StateBody, StateLoad } from './whole-state.ts';
 
 function bedWithHistory(): StateFixture {
-  const bed = new StateFixture();
-  bed.write(OpCode.createSession, (w) => w.int(30_000), ALICE);
-  bed.write(OpCode.createSession, (w) => w.int(10_000), BOB);
-  bed.create('/p', { data: null });
+  const fixture = new StateFixture();
+  fixture.write(OpCode.createSession, (w) => w.int(30_000), ALICE);
+  fixture.write(OpCode.createSession, (w) => w.int(10_000), BOB);
+  fixture.create('/p', { data: null });
   for (let index = 0; index < 20; index++) {
-    bed.create(`/p/n-`, { data: 'x'.repeat(index * 7), flags: 2 + (index % 2) });
+    fixture.create(`/p/n-`, { data: 'x'.repeat(index * 7), flags: 2 + (index % 2) });
   }
-  bed.create('/p/locked', { acl: worldAcl(1), flags: 0 }, BOB);
-  bed.create('/c', { opcode: OpCode.createContainer });
-  bed.delete('/p/n-0000000003');
-  bed.create('/zookeeper/quota/p');
-  bed.create('/zookeeper/quota/p/zookeeper_limits', { data: 'count=100,bytes=-1' });
-  bed.create('/zookeeper/quota/p/zookeeper_stats');
-  return bed;
+  fixture.create('/p/locked', { acl: worldAcl(1), flags: 0 }, BOB);
+  fixture.create('/c', { opcode: OpCode.createContainer });
+  fixture.delete('/p/n-0000000003');
+  fixture.create('/zookeeper/quota/p');
+  fixture.create('/zookeeper/quota/p/zookeeper_limits', { data: 'count=100,bytes=-1' });
+  fixture.create('/zookeeper/quota/p/zookeeper_stats');
+  return fixture;
 }
 
 function readAll(stream: StateBody, bytesMax: number): Uint8Array {
@@ -61,8 +61,8 @@ function pushAll(load: StateLoad, bytes: Uint8Array, size: number): number {
 }
 
 test('a stream loads into the same state, wherever it is split', () => {
-  const bed = bedWithHistory();
-  const body = readAll(bed.state.openStream(), 500);
+  const fixture = bedWithHistory();
+  const body = readAll(fixture.state.openStream(), 500);
   const trailing = new Uint8Array([...body, 1, 2, 3]);
   for (const size of [1, 7, 1000, trailing.length]) {
     const other = new StateFixture();
@@ -71,9 +71,9 @@ test('a stream loads into the same state, wherever it is split', () => {
     assert.equal(pushAll(load, trailing, size), body.length);
     assert.deepEqual([load.ended, load.error], [true, null]);
     assert.ok(other.stat('/old') !== null, 'the present state stays until install');
-    load.install(bed.zxid);
-    assert.deepEqual(other.dump(), bed.dump());
-    assert.deepEqual(other.state.digest(), bed.state.digest());
+    load.install(fixture.zxid);
+    assert.deepEqual(other.dump(), fixture.dump());
+    assert.deepEqual(other.state.digest(), fixture.state.digest());
     const { sessions } = other.state.database;
     const timeouts = [ALICE, BOB].map(({ hi, lo }) => sessions.timeoutMs(hi, lo));
     assert.deepEqual([sessions.size, timeouts], [2, [30_000, 10_000]]);
@@ -81,34 +81,34 @@ test('a stream loads into the same state, wherever it is split', () => {
 });
 
 test('a loaded state continues from the position of the original', () => {
-  const bed = bedWithHistory();
+  const fixture = bedWithHistory();
   const other = new StateFixture();
   const load = other.state.beginLoad();
-  pushAll(load, readAll(bed.state.openStream(), 4096), 4096);
-  load.install(bed.zxid);
+  pushAll(load, readAll(fixture.state.openStream(), 4096), 4096);
+  load.install(fixture.zxid);
   const more = [
-    bed.prepare(OpCode.create, createBody('/p/n-', { flags: 2 })),
-    bed.prepare(OpCode.create, createBody('/p/n-', { data: 'yes', flags: 3 }), BOB),
-    bed.prepare(OpCode.closeSession, () => undefined, ALICE),
+    fixture.prepare(OpCode.create, createBody('/p/n-', { flags: 2 })),
+    fixture.prepare(OpCode.create, createBody('/p/n-', { data: 'yes', flags: 3 }), BOB),
+    fixture.prepare(OpCode.closeSession, () => undefined, ALICE),
   ];
   for (const one of more) {
-    bed.apply(one);
+    fixture.apply(one);
     assert.equal(other.apply(one).code, ErrorCode.OK);
   }
   assert.equal(other.state.digestMismatchCount, 0);
-  assert.deepEqual(other.dump(), bed.dump());
+  assert.deepEqual(other.dump(), fixture.dump());
 });
 
 test('each of several concurrent streams is a point-in-time view of the state', () => {
-  const bed = bedWithHistory();
-  const before = bed.dump();
-  const stream = bed.state.openStream();
-  assert.equal(stream.zxid, bed.zxid);
-  bed.create('/later');
-  const second = bed.state.openStream();
-  bed.setData('/p', 'changed');
-  bed.delete('/p/n-0000000004');
-  bed.write(OpCode.closeSession, () => undefined, BOB);
+  const fixture = bedWithHistory();
+  const before = fixture.dump();
+  const stream = fixture.state.openStream();
+  assert.equal(stream.zxid, fixture.zxid);
+  fixture.create('/later');
+  const second = fixture.state.openStream();
+  fixture.setData('/p', 'changed');
+  fixture.delete('/p/n-0000000004');
+  fixture.write(OpCode.closeSession, () => undefined, BOB);
   const bodies = [readAll(stream, 64), readAll(second, 64)];
   const dumps = bodies.map((body) => {
     const other = new StateFixture();
@@ -126,17 +126,17 @@ test('each of several concurrent streams is a point-in-time view of the state', 
 });
 
 test('installing a state rediscovers and recounts its quotas', () => {
-  const bed = bedWithHistory();
+  const fixture = bedWithHistory();
   const stats = '/zookeeper/quota/p/zookeeper_stats';
-  const right = bed.data(stats);
-  bed.setData(stats, 'count=0,bytes=0');
+  const right = fixture.data(stats);
+  fixture.setData(stats, 'count=0,bytes=0');
   const other = new StateFixture();
   const load = other.state.beginLoad();
-  pushAll(load, readAll(bed.state.openStream(), 4096), 4096);
-  load.install(bed.zxid);
+  pushAll(load, readAll(fixture.state.openStream(), 4096), 4096);
+  load.install(fixture.zxid);
   assert.equal(other.data(stats), right);
   assert.equal(right, 'count=21,bytes=1309');
-  other.zxid = bed.zxid;
+  other.zxid = fixture.zxid;
   other.create('/p/one', { data: '1' });
   assert.equal(other.data(stats), 'count=22,bytes=1310');
 });
@@ -170,10 +170,10 @@ function damagedBody(): Uint8Array {
 }
 
 test('a znode with an unknown ACL cannot be read or written, and fires no watch event', () => {
-  const bed = new StateFixture();
+  const fixture = new StateFixture();
   const watcher = new TestWatcher(1);
-  bed.state.addWatcher(watcher);
-  const load = bed.state.beginLoad();
+  fixture.state.addWatcher(watcher);
+  const load = fixture.state.beginLoad();
   const body = damagedBody();
   pushAll(load, body, body.length);
   assert.deepEqual([load.ended, load.error], [true, null]);
@@ -185,30 +185,30 @@ test('a znode with an unknown ACL cannot be read or written, and fires no watch 
     [OpCode.setACL, setAclBody('/n', worldAcl(31))],
   ];
   for (const [opcode, request] of rows) {
-    assert.equal(bed.write(opcode, request).err, 'MARSHALLINGERROR', opName(opcode));
+    assert.equal(fixture.write(opcode, request).err, 'MARSHALLINGERROR', opName(opcode));
   }
   for (const opcode of [OpCode.exists, OpCode.getData, OpCode.getChildren]) {
-    assert.equal(bed.read(opcode, pathWatchBody('/n')).err, 'MARSHALLINGERROR', opName(opcode));
+    assert.equal(fixture.read(opcode, pathWatchBody('/n')).err, 'MARSHALLINGERROR', opName(opcode));
   }
-  assert.equal(bed.read(OpCode.getACL, pathBody('/n')).err, 'MARSHALLINGERROR');
+  assert.equal(fixture.read(OpCode.getACL, pathBody('/n')).err, 'MARSHALLINGERROR');
   const watch = pathVersionBody('/n', 0);
-  assert.equal(bed.read(OpCode.addWatch, watch, ALICE, watcher).err, 'OK');
-  bed.delete('/n');
+  assert.equal(fixture.read(OpCode.addWatch, watch, ALICE, watcher).err, 'OK');
+  fixture.delete('/n');
   assert.deepEqual(watcher.take(), []);
-  assert.equal(bed.state.digestMismatchCount, 0);
+  assert.equal(fixture.state.digestMismatchCount, 0);
 });
 
 test('digests are not compared while a snapshot may be ahead of the zxid in its name', () => {
-  const bed = new StateFixture();
-  bed.create('/a');
-  const body = readAll(bed.state.openStream(), 4096);
+  const fixture = new StateFixture();
+  fixture.create('/a');
+  const body = readAll(fixture.state.openStream(), 4096);
   const other = new StateFixture();
   const load = other.state.beginLoad();
   pushAll(load, body, body.length);
-  load.install(bed.zxid, bed.zxid + 2);
+  load.install(fixture.zxid, fixture.zxid + 2);
   for (let index = 0; index < 3; index++) {
-    const { entry } = bed.prepare(OpCode.create, createBody(`/n${index}`));
-    bed.apply({ entry });
+    const { entry } = fixture.prepare(OpCode.create, createBody(`/n${index}`));
+    fixture.apply({ entry });
     entry[entry.length - 1] = (entry.at(-1) ?? 0) ^ 1;
     other.apply({ entry });
   }
@@ -216,24 +216,24 @@ test('digests are not compared while a snapshot may be ahead of the zxid in its 
 });
 
 test('a failed or aborted load leaves the current state unchanged', () => {
-  const bed = bedWithHistory();
-  const before = bed.dump();
-  const load = bed.state.beginLoad();
+  const fixture = bedWithHistory();
+  const before = fixture.dump();
+  const load = fixture.state.beginLoad();
   const garbage = new Uint8Array(64).fill(0xff);
   pushAll(load, garbage, 64);
   assert.ok(load.error !== null);
   assert.throws(() => load.install(1), /incomplete state/);
   load.abandon();
   load.abandon();
-  assert.deepEqual(bed.dump(), before);
+  assert.deepEqual(fixture.dump(), before);
 });
 
 test('a stream fails if its tree is replaced while it is open', () => {
-  const bed = bedWithHistory();
-  const stream = bed.state.openStream();
+  const fixture = bedWithHistory();
+  const stream = fixture.state.openStream();
   const w = new JuteWriter();
   stream.next(w, 64);
-  bed.state.reset();
+  fixture.state.reset();
   while (stream.next(w, 64));
   assert.equal(stream.failed, true);
   stream.close();

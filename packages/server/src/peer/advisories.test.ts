@@ -22,29 +22,32 @@ const CONTAINER = { opcode: OpCode.createContainer, flags: 4 };
 const TTL = { opcode: OpCode.createTTL, flags: 5, ttlMs: 1_000_000 };
 
 test('CVE-2026-79993: clients cannot use deleteContainer, directly or in a multi', () => {
-  const bed = new ReportFixture({ extendedTypesEnabled: true });
-  const owner = bed.client();
+  const fixture = new ReportFixture({ extendedTypesEnabled: true });
+  const owner = fixture.client();
   for (const [name, options] of Object.entries({ plain: { opcode: 1 }, CONTAINER, TTL })) {
     const path = `/${name}`;
-    assert.equal(bed.ask(owner, options.opcode, createBody(path, options)), 'OK');
-    assert.equal(bed.ask(bed.client(), OpCode.deleteContainer, pathBody(path)), 'UNIMPLEMENTED');
-    const inMulti = bed.ask(bed.client(), OpCode.multi, (w) => {
+    assert.equal(fixture.ask(owner, options.opcode, createBody(path, options)), 'OK');
+    assert.equal(
+      fixture.ask(fixture.client(), OpCode.deleteContainer, pathBody(path)),
+      'UNIMPLEMENTED',
+    );
+    const inMulti = fixture.ask(fixture.client(), OpCode.multi, (w) => {
       writeMultiHeader(w, { type: OpCode.deleteContainer, done: false, err: -1 });
       w.string(path);
       writeMultiEnd(w);
     });
     assert.equal(inMulti, 'MARSHALLINGERROR');
-    assert.equal(bed.ask(owner, OpCode.exists, pathWatchBody(path)), 'OK');
+    assert.equal(fixture.ask(owner, OpCode.exists, pathWatchBody(path)), 'OK');
   }
 });
 
 test('CVE-2026-84501: an ensemble name or an auth scheme forges no log line', () => {
   const schemes = { ...NO_SCHEMES, ensemble: true, ensembleNames: new Set(['ours']) };
-  const bed = new ReportFixture({ authentication: { ...NO_AUTHENTICATION, schemes } });
+  const fixture = new ReportFixture({ authentication: { ...NO_AUTHENTICATION, schemes } });
   const text = `theirs\r\nERROR forged\x1b[2J${'x'.repeat(100_000)}`;
-  assert.equal(bed.authenticate(bed.client(), 'ensemble', text), 'no reply');
-  assert.equal(bed.authenticate(bed.client(), text, ''), 'AUTHFAILED');
-  const messages = bed.events.map(({ message }) => message).filter((one) => /theirs/.test(one));
+  assert.equal(fixture.authenticate(fixture.client(), 'ensemble', text), 'no reply');
+  assert.equal(fixture.authenticate(fixture.client(), text, ''), 'AUTHFAILED');
+  const messages = fixture.events.map(({ message }) => message).filter((one) => /theirs/.test(one));
   assert.equal(messages.length, 2);
   for (const message of messages) {
     assert.match(message, /^\P{Cc}{1,300}$/u);
@@ -53,18 +56,18 @@ test('CVE-2026-84501: an ensemble name or an auth scheme forges no log line', ()
 });
 
 test('a log message is truncated, whatever text it quotes', () => {
-  const bed = new ReportFixture();
-  bed.server.log('warn', 'Peer', 'x'.repeat(1_000_000));
-  assert.equal(bed.events[0]?.message, `${'x'.repeat(16_384)}...[truncated]`);
+  const fixture = new ReportFixture();
+  fixture.server.log('warn', 'Peer', 'x'.repeat(1_000_000));
+  assert.equal(fixture.events[0]?.message, `${'x'.repeat(16_384)}...[truncated]`);
 });
 
 test('CVE-2026-100235: writes in flight after a setACL are checked against the new ACL', () => {
-  const bed = new ReportFixture();
-  const [owner, other] = [bed.client(), bed.client()];
-  for (const path of ['/a', '/a/child']) bed.ask(owner, OpCode.create, createBody(path));
-  bed.disk.isLogStuck = true;
+  const fixture = new ReportFixture();
+  const [owner, other] = [fixture.client(), fixture.client()];
+  for (const path of ['/a', '/a/child']) fixture.ask(owner, OpCode.create, createBody(path));
+  fixture.disk.isLogStuck = true;
   owner.request(1, OpCode.setACL, setAclBody('/a', worldAcl(Perms.READ)));
-  bed.turn();
+  fixture.turn();
   other.setData(1, '/a', new Uint8Array(1));
   other.create(2, '/a/new');
   other.request(3, OpCode.delete, (w) => {
@@ -72,10 +75,10 @@ test('CVE-2026-100235: writes in flight after a setACL are checked against the n
     w.int(-1);
   });
   other.request(4, OpCode.setACL, setAclBody('/a', worldAcl(Perms.ALL)));
-  for (let turn = 0; turn < 10; turn++) bed.turn();
-  assert.equal(bed.server.stats.outstandingRequests, 5);
-  bed.disk.isLogStuck = false;
-  bed.run();
+  for (let turn = 0; turn < 10; turn++) fixture.turn();
+  assert.equal(fixture.server.stats.outstandingRequests, 5);
+  fixture.disk.isLogStuck = false;
+  fixture.run();
   assert.deepEqual(
     other.replies().map(({ err }) => err),
     ['NOAUTH', 'NOAUTH', 'NOAUTH', 'NOAUTH'],
@@ -83,12 +86,12 @@ test('CVE-2026-100235: writes in flight after a setACL are checked against the n
 });
 
 test('CVE-2026-100302: a small multiRead cannot make the server build a huge reply', () => {
-  const bed = new ReportFixture({ clientOutputBytesMax: 1 << 21 });
-  const client = bed.client();
-  bed.ask(client, OpCode.create, createBody('/big', { data: new Uint8Array(500_000) }));
+  const fixture = new ReportFixture({ clientOutputBytesMax: 1 << 21 });
+  const client = fixture.client();
+  fixture.ask(client, OpCode.create, createBody('/big', { data: new Uint8Array(500_000) }));
   const op: MultiOp = { type: OpCode.getData, request: { path: '/big', watch: false } };
   const reads = (count: number) => multiBody(Array.from({ length: count }, () => op));
-  assert.equal(bed.ask(client, OpCode.multiRead, reads(20_000)), 'MARSHALLINGERROR');
+  assert.equal(fixture.ask(client, OpCode.multiRead, reads(20_000)), 'MARSHALLINGERROR');
   assert.ok(client.connection.bytes.buffer.length <= 1 << 23);
-  assert.equal(bed.ask(client, OpCode.multiRead, reads(2)), 'OK');
+  assert.equal(fixture.ask(client, OpCode.multiRead, reads(2)), 'OK');
 });

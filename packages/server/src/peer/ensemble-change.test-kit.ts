@@ -52,28 +52,28 @@ export function sidBytes(sid: number): Uint8Array {
 
 /** Server 3 follows server 2 in epoch 1, with nothing in its history. */
 export function followerOf(changes: Partial<PeerConfig> = {}): [MemberFixture, FixtureLink] {
-  const bed = new MemberFixture({ ...ON, ...changes });
-  const link = follow(bed, 1);
+  const fixture = new MemberFixture({ ...ON, ...changes });
+  const link = follow(fixture, 1);
   link.say(DIFF, 0);
-  finish(bed, link, 1);
+  finish(fixture, link, 1);
   link.heard();
-  bed.configs.length = 0;
-  return [bed, link];
+  fixture.configs.length = 0;
+  return [fixture, link];
 }
 
 /** Has the follower take that configuration, committed under 1:1, with the leader that follows. */
 export function change(
-  bed: MemberFixture,
+  fixture: MemberFixture,
   link: FixtureLink,
   leaderSid: number,
   ...lines: string[]
 ): void {
   link.say(PROPOSAL, z(1, 1), reconfig(z(1, 1), ...lines));
-  bed.run();
+  fixture.run();
   link.say(COMMITANDACTIVATE, z(1, 1), sidBytes(leaderSid));
-  bed.run();
+  fixture.run();
 }
 
-export function stored(bed: MemberFixture): string[] {
-  return bed.configs.map(({ kind, config }) => `${kind} ${config.version.toString(16)}`);
+export function stored(fixture: MemberFixture): string[] {
+  return fixture.configs.map(({ kind, config }) => `${kind} ${config.version.toString(16)}`);
 }

@@ -98,78 +98,86 @@ export function createBody(path: string, flags = 0): Uint8Array {
 const LEADER_INFO = written((w) => w.int(0x10000));
 
 /** A follower of server 2 that has promised `epoch`. */
-export function follow(bed: MemberFixture, epoch: number, leaderInfo = LEADER_INFO): FixtureLink {
-  bed.voter = ledBy2(epoch);
-  bed.until(() => bed.quorum.some(({ closed }) => closed === ''));
-  bed.run();
-  const { link } = bed;
+export function follow(
+  fixture: MemberFixture,
+  epoch: number,
+  leaderInfo = LEADER_INFO,
+): FixtureLink {
+  fixture.voter = ledBy2(epoch);
+  fixture.until(() => fixture.quorum.some(({ closed }) => closed === ''));
+  fixture.run();
+  const { link } = fixture;
   link.say(PacketType.LEADERINFO, makeZxid(epoch, 0), leaderInfo);
-  bed.run();
+  fixture.run();
   return link;
 }
 
 /** NEWLEADER and UPTODATE behind the history. */
-export function finish(bed: MemberFixture, link: FixtureLink, epoch: number): void {
+export function finish(fixture: MemberFixture, link: FixtureLink, epoch: number): void {
   link.say(PacketType.NEWLEADER, makeZxid(epoch, 0), new Uint8Array(0));
-  bed.run();
+  fixture.run();
   link.say(PacketType.UPTODATE, -1);
-  bed.run();
-  assert.equal(bed.peer.status().serving, true);
+  fixture.run();
+  assert.equal(fixture.peer.status().serving, true);
 }
 
 /** A member with znodes /0, /1, ... as transactions 1:1, 1:2, ..., learnt from server 2. */
-export function memberWith(count: number, bed = new MemberFixture()): History {
+export function memberWith(count: number, fixture = new MemberFixture()): History {
   const history = new History(1);
-  const link = follow(bed, 1);
+  const link = follow(fixture, 1);
   link.say(PacketType.DIFF, makeZxid(1, count));
   for (let index = 0; index < count; index++) {
     link.say(PacketType.PROPOSAL, makeZxid(1, index + 1), history.create(`/${index}`));
     link.say(PacketType.COMMIT, makeZxid(1, index + 1));
   }
-  finish(bed, link, 1);
+  finish(fixture, link, 1);
   return history;
 }
 
-export function hello(bed: MemberFixture, sid: number, acceptedEpoch: number): FixtureLink {
-  const link = bed.join(sid);
+export function hello(fixture: MemberFixture, sid: number, acceptedEpoch: number): FixtureLink {
+  const link = fixture.join(sid);
   const info = { sid, protocolVersion: 0x10000, configVersion: 0 };
   link.say(
     PacketType.FOLLOWERINFO,
     makeZxid(acceptedEpoch, 0),
     written((w) => writeLearnerInfo(w, info)),
   );
-  bed.run();
+  fixture.run();
   return link;
 }
 
 /** The member leads, with server 1 behind it; returns that server's end. */
-export function lead(bed: MemberFixture, learnerZxid: number, currentEpoch: number): FixtureLink {
-  bed.voter = AGREE;
-  bed.until(() => bed.peer.status().role === 'leader');
-  const link = hello(bed, 1, currentEpoch);
+export function lead(
+  fixture: MemberFixture,
+  learnerZxid: number,
+  currentEpoch: number,
+): FixtureLink {
+  fixture.voter = AGREE;
+  fixture.until(() => fixture.peer.status().role === 'leader');
+  const link = hello(fixture, 1, currentEpoch);
   link.say(
     PacketType.ACKEPOCH,
     learnerZxid,
     written((w) => writeAckEpochData(w, currentEpoch)),
   );
-  bed.run();
+  fixture.run();
   link.say(PacketType.ACK, makeZxid(currentEpoch + 1, 0));
-  bed.run();
-  assert.equal(bed.peer.status().serving, true);
+  fixture.run();
+  assert.equal(fixture.peer.status().serving, true);
   return link;
 }
 
 /** One more learner of the established leader of epoch 1, without history. */
-export function joinLate(bed: MemberFixture, sid: number): FixtureLink {
-  const link = hello(bed, sid, 0);
+export function joinLate(fixture: MemberFixture, sid: number): FixtureLink {
+  const link = hello(fixture, sid, 0);
   link.say(
     PacketType.ACKEPOCH,
     0,
     written((w) => writeAckEpochData(w, 0)),
   );
-  bed.run();
+  fixture.run();
   link.say(PacketType.ACK, makeZxid(1, 0));
-  bed.run();
+  fixture.run();
   return link;
 }
 
@@ -198,13 +206,13 @@ export function forwardCreate(link: FixtureLink, path: string): void {
 }
 
 /** The vote on the wire is what a restart would find on the disk (I13, I14). */
-export function assertVotesAsDisk(bed: MemberFixture, zxid: number): void {
-  bed.voter = () => null;
-  bed.until(() => bed.peer.status().phase === 'election');
-  const status = bed.peer.status();
+export function assertVotesAsDisk(fixture: MemberFixture, zxid: number): void {
+  fixture.voter = () => null;
+  fixture.until(() => fixture.peer.status().phase === 'election');
+  const status = fixture.peer.status();
   assert.equal(status.lastProcessedZxid, zxid);
   assert.equal(status.lastLoggedZxid, zxid);
-  const other = new MemberFixture({}, bed.disk.copy());
+  const other = new MemberFixture({}, fixture.disk.copy());
   other.run();
   const restarted = other.peer.status();
   assert.equal(restarted.lastLoggedZxid, zxid);

@@ -22,7 +22,7 @@ import {
 import { mayAnswer } from '../ops/operation-facts.test-kit.ts';
 import type { ClientConnection } from './clients/client-connection.ts';
 
-/** The bed that the client lies in. */
+/** The fixture that the client lies in. */
 export interface ClientHost {
   run(): void;
   /** The server reads bytes of that connection. */
@@ -50,7 +50,7 @@ export interface Greeting {
 
 export class FixtureClient {
   readonly connection: ClientConnection;
-  readonly #bed: ClientHost;
+  readonly #fixture: ClientHost;
   /** The operations that it has asked for under each xid. */
   readonly #asked = new Map<number, Set<number>>();
   /** Sent and not read by the server. */
@@ -64,15 +64,15 @@ export class FixtureClient {
   closed: '' | 'gently' | 'cut' = '';
   #isGone = false;
 
-  constructor(bed: ClientHost, connection: ClientConnection) {
-    this.#bed = bed;
+  constructor(fixture: ClientHost, connection: ClientConnection) {
+    this.#fixture = fixture;
     this.connection = connection;
   }
 
   /** Sends a ConnectRequest, runs the server, and returns what it answers, null for nothing. */
   handshake(greeting: Greeting = {}): ConnectResponse | null {
     this.greet(greeting);
-    this.#bed.run();
+    this.#fixture.run();
     return this.response();
   }
 
@@ -192,7 +192,7 @@ export class FixtureClient {
     if (!this.#isGone) this.#goAway();
   }
 
-  /** From the bed: bytes reach the server while it reads; true when something happened. */
+  /** From the fixture: bytes reach the server while it reads; true when something happened. */
   deliver(): boolean {
     if (this.closed !== '') {
       this.#goAway();
@@ -201,11 +201,11 @@ export class FixtureClient {
     if (this.connection.pauseReading) return false;
     const bytes = this.#sent.shift();
     if (bytes === undefined) return false;
-    this.#bed.onClientBytes(this.connection.id, bytes);
+    this.#fixture.onClientBytes(this.connection.id, bytes);
     return true;
   }
 
-  /** From the bed: the turn is over. True when the server has closed the connection. */
+  /** From the fixture: the turn is over. True when the server has closed the connection. */
   takeOutput(): boolean {
     const { connection } = this;
     if (this.closed !== '') return false;
@@ -232,7 +232,7 @@ export class FixtureClient {
 
   #goAway(): void {
     this.#isGone = true;
-    this.#bed.onGone(this);
+    this.#fixture.onGone(this);
   }
 }
 

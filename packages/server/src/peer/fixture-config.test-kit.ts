@@ -16,7 +16,7 @@ export const HASHES: Hashes = {
 export const START_MS = 1_000_000;
 export const WALL_START_MS = 1_767_225_600_000;
 
-/** As a plain `zoo.cfg` of a server that stands alone gives it, but for what the test changes. */
+/** As a plain `zoo.cfg` of a standalone server gives it, but for what the test changes. */
 export function configOf(changes: Partial<PeerConfig> = {}): PeerConfig {
   return {
     sid: 1,
@@ -89,7 +89,7 @@ export function configOf(changes: Partial<PeerConfig> = {}): PeerConfig {
     dataDir: '/data/version-2',
     dataLogDir: '/data/version-2',
     versionText: '3.9.5-zabra.test',
-    environment: () => [['host.name', 'bed']],
+    environment: () => [['host.name', 'fixture']],
     ...changes,
   };
 }

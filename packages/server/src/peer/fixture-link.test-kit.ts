@@ -59,7 +59,7 @@ export class FixtureLink implements QuorumPacketSink {
     return this.packets().map(({ type, zxid }) => `${packetName(type)} ${zxidToHex(zxid)}`);
   }
 
-  /** From the bed: true when something reached the server. */
+  /** From the fixture: true when something reached the server. */
   deliver(): boolean {
     if (this.closed !== '') return false;
     if (this.isDialed) {
@@ -74,7 +74,7 @@ export class FixtureLink implements QuorumPacketSink {
     return true;
   }
 
-  /** From the bed: the turn is over. */
+  /** From the fixture: the turn is over. */
   takeOutput(): void {
     const { bytes, destroy, closeAfterFlush } = this.output;
     if (this.closed !== '') return;

@@ -18,23 +18,23 @@ import { MemberFixture } from './member-fixture.test-kit.ts';
 
 /** A follower that serves, and its leader, which orders what is forwarded when it is told to. */
 export class FollowerFixture {
-  readonly bed: MemberFixture;
+  readonly fixture: MemberFixture;
   readonly link: FixtureLink;
   readonly history = new History(1);
   /** Forwarded and not ordered. */
   #requests: Uint8Array[] = [];
 
   constructor(changes: Partial<PeerConfig> = {}, leaderInfo?: Uint8Array) {
-    this.bed = new MemberFixture(changes);
-    this.link = follow(this.bed, 1, leaderInfo);
+    this.fixture = new MemberFixture(changes);
+    this.link = follow(this.fixture, 1, leaderInfo);
     this.link.say(PacketType.DIFF, 0);
-    finish(this.bed, this.link, 1);
+    finish(this.fixture, this.link, 1);
     this.heard();
   }
 
   /** What the leader got but for ACKs, in words; requests are kept until `order`. */
   heard(): string[] {
-    this.bed.run();
+    this.fixture.run();
     const packets = this.link.packets().filter(({ type }) => type !== PacketType.ACK);
     return packets.map(({ type, data }) => {
       if (type !== PacketType.REQUEST || data === null) return packetName(type);
@@ -56,11 +56,11 @@ export class FollowerFixture {
       this.link.say(PacketType.PROPOSAL, this.history.zxid, entry);
       this.link.say(PacketType.COMMIT, this.history.zxid);
     }
-    this.bed.run();
+    this.fixture.run();
   }
 
   client(): { readonly client: FixtureClient; readonly session: ConnectResponse } {
-    const client = this.bed.connect();
+    const client = this.fixture.connect();
     client.greet({});
     this.order();
     const session = client.response();
@@ -75,13 +75,13 @@ export class FollowerFixture {
       w.bool(valid);
     });
     this.link.say(PacketType.REVALIDATE, -1, data);
-    this.bed.run();
+    this.fixture.run();
   }
 
   /** The sessions that the answer to a PING names. */
   touches(): string[] {
     this.link.say(PacketType.PING, this.history.zxid);
-    this.bed.run();
+    this.fixture.run();
     const data = this.link.packets().find(({ type }) => type === PacketType.PING)?.data;
     assert.ok(data !== null && data !== undefined, 'never null: that kills a Java leader');
     const r = new JuteReader().reset(data, 0, data.length);

@@ -108,7 +108,7 @@ export class Drill {
     this.run(100);
   }
 
-  /** As a server that stands alone; its next start is that of a member again. */
+  /** As a standalone server; its next start is that of a member again. */
   startAlone(sid: number): void {
     const server = this.server(sid);
     server.configs.isAlone = true;

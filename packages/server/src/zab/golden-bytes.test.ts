@@ -134,44 +134,44 @@ test('a learner sends the same bytes as the captured learners', () => {
     hex(`00000010 | 0000000000000000 | 0000001c | 0000000000000004 00010000 0000000000000000
       ${DECLARATION} | ffffffff`),
   );
-  const rig = new LearnerFixture();
-  rig.host.holds([z(1, 0x15)], 1);
-  rig.connect();
-  rig.link.takeHex();
-  rig.hear(PacketType.LEADERINFO, z(2, 0), bytesOf('00010000'));
-  rig.stored();
+  const fixture = new LearnerFixture();
+  fixture.host.holds([z(1, 0x15)], 1);
+  fixture.connect();
+  fixture.link.takeHex();
+  fixture.hear(PacketType.LEADERINFO, z(2, 0), bytesOf('00010000'));
+  fixture.stored();
   assert.equal(
-    rig.link.takeHex(),
+    fixture.link.takeHex(),
     hex('00000012 | 0000000100000015 | 00000004 | 00000001 | ffffffff'),
     'ACKEPOCH with currentEpoch 1, last 1:15',
   );
-  rig.hear(PacketType.DIFF, z(1, 0x15));
-  rig.newLeader();
-  assert.equal(rig.link.takeHex(), hex('00000003 | 0000000200000000 | ffffffff | ffffffff'));
-  rig.hear(PacketType.UPTODATE, -1);
-  rig.hear(PacketType.PROPOSAL, z(2, 1), 'x');
-  rig.learner.onSynced(z(2, 1));
-  assert.equal(rig.link.takeHex(), hex('00000003 | 0000000200000001 | ffffffff | ffffffff'));
-  rig.hear(PacketType.PING, z(1, 5));
-  rig.host.touches = bytesOf('010000177c610000 00001f40');
-  rig.hear(PacketType.PING, z(1, 5));
+  fixture.hear(PacketType.DIFF, z(1, 0x15));
+  fixture.newLeader();
+  assert.equal(fixture.link.takeHex(), hex('00000003 | 0000000200000000 | ffffffff | ffffffff'));
+  fixture.hear(PacketType.UPTODATE, -1);
+  fixture.hear(PacketType.PROPOSAL, z(2, 1), 'x');
+  fixture.learner.onSynced(z(2, 1));
+  assert.equal(fixture.link.takeHex(), hex('00000003 | 0000000200000001 | ffffffff | ffffffff'));
+  fixture.hear(PacketType.PING, z(1, 5));
+  fixture.host.touches = bytesOf('010000177c610000 00001f40');
+  fixture.hear(PacketType.PING, z(1, 5));
   assert.equal(
-    rig.link.takeHex(),
+    fixture.link.takeHex(),
     hex(`00000005 | 0000000100000005 | 00000000 | ffffffff
       00000005 | 0000000100000005 | 0000000c | 010000177c610000 00001f40 | ffffffff`),
   );
-  rig.learner.revalidate(0x01000017, 0x7c610000, 8000);
+  fixture.learner.revalidate(0x01000017, 0x7c610000, 8000);
   const timeout = bytesOf('00001f40');
   const session = { sessionHi: 0x01000017, sessionLo: 0x7c610000, start: 0 };
   const auth = [{ scheme: 'ip', id: '127.0.0.1' }];
   const { createSession, sync } = OpCode;
   const first = { ...session, cxid: 0, opcode: createSession, buffer: timeout, end: 4 };
-  rig.learner.forward({ ...first, identities: auth });
+  fixture.learner.forward({ ...first, identities: auth });
   const path = bytesOf('00000002 2f61');
   const second = { ...session, cxid: 5, opcode: sync, buffer: path, end: 6, identities: auth };
-  rig.learner.forward(second);
+  fixture.learner.forward(second);
   assert.equal(
-    rig.link.takeHex(),
+    fixture.link.takeHex(),
     hex(`00000006 | ffffffffffffffff | 0000000c | 010000177c610000 00001f40 | ffffffff
       00000001 | ffffffffffffffff | 00000014
       | 010000177c610000 00000000 fffffff6 00001f40 | ffffffff
@@ -181,28 +181,28 @@ test('a learner sends the same bytes as the captured learners', () => {
 });
 
 test('a rejoin in an already accepted epoch is answered as in the capture', () => {
-  const rig = new LearnerFixture();
-  rig.host.holds([z(1, 0x0e)], 1);
-  rig.discover(1);
+  const fixture = new LearnerFixture();
+  fixture.host.holds([z(1, 0x0e)], 1);
+  fixture.discover(1);
   assert.equal(
-    rig.link.takeHex().slice(2 * (20 + 28)),
+    fixture.link.takeHex().slice(2 * (20 + 28)),
     hex('00000012 | 000000010000000e | 00000004 | ffffffff | ffffffff'),
   );
 });
 
 test('a leader sends the same bytes as the captured leaders', () => {
-  const rig = new LeaderFixture();
-  rig.host.holds([z(1, 0x12), z(1, 0x13)], 1);
-  const two = rig.javaHello(2);
-  rig.stored();
+  const fixture = new LeaderFixture();
+  fixture.host.holds([z(1, 0x12), z(1, 0x13)], 1);
+  const two = fixture.javaHello(2);
+  fixture.stored();
   assert.equal(
     two.takeHex(),
     hex(`00000011 | 0000000200000000 | 00000014 | 00010000 ${DECLARATION} 0000000000000000 |
       ffffffff`),
   );
-  rig.ackEpoch(two, 1, z(1, 0x12));
-  rig.stored();
-  rig.stored();
+  fixture.ackEpoch(two, 1, z(1, 0x12));
+  fixture.stored();
+  fixture.stored();
   const cfg = `00000003 ${textHex('cfg')}`;
   assert.equal(
     two.takeHex(),
@@ -211,14 +211,19 @@ test('a leader sends the same bytes as the captured leaders', () => {
       00000004 | 0000000100000013 | ffffffff | ffffffff
       0000000a | 0000000200000000 | ${cfg} | ffffffff`),
   );
-  rig.ack(two, z(2, 0));
+  fixture.ack(two, z(2, 0));
   assert.equal(two.takeHex(), hex('0000000c | ffffffffffffffff | ffffffff | ffffffff'));
-  rig.propose('y');
-  rig.after(1);
-  rig.packet(two, PacketType.REVALIDATE, -1, bytesOf('010000177c610001 00001f40'));
-  rig.ack(two, z(2, 1));
-  rig.leader.broadcast?.onSynced(z(2, 1));
-  rig.packet(two, PacketType.REQUEST, -1, bytesOf('010000177c610000 00000005 00000009 00000000'));
+  fixture.propose('y');
+  fixture.after(1);
+  fixture.packet(two, PacketType.REVALIDATE, -1, bytesOf('010000177c610001 00001f40'));
+  fixture.ack(two, z(2, 1));
+  fixture.leader.broadcast?.onSynced(z(2, 1));
+  fixture.packet(
+    two,
+    PacketType.REQUEST,
+    -1,
+    bytesOf('010000177c610000 00000005 00000009 00000000'),
+  );
   assert.equal(
     two.takeHex(),
     hex(`00000002 | 0000000200000001 | 00000001 | 79 | ffffffff
@@ -230,15 +235,15 @@ test('a leader sends the same bytes as the captured leaders', () => {
 });
 
 test('packets to an observer, a truncation and a snapshot match the capture', () => {
-  const rig = new LeaderFixture();
-  rig.host.holds([z(1, 0x14), z(1, 0x15)], 1);
-  const two = rig.establish();
-  const observer = rig.join(4, z(1, 0x15), PacketType.OBSERVERINFO);
-  rig.ack(observer, z(2, 0));
+  const fixture = new LeaderFixture();
+  fixture.host.holds([z(1, 0x14), z(1, 0x15)], 1);
+  const two = fixture.establish();
+  const observer = fixture.join(4, z(1, 0x15), PacketType.OBSERVERINFO);
+  fixture.ack(observer, z(2, 0));
   observer.takeHex();
-  const zxid = rig.propose('y');
-  rig.leader.broadcast?.onSynced(zxid);
-  rig.ack(two, zxid);
+  const zxid = fixture.propose('y');
+  fixture.leader.broadcast?.onSynced(zxid);
+  fixture.ack(two, zxid);
   assert.equal(observer.takeHex(), hex('00000008 | 0000000200000001 | 00000001 | 79 | ffffffff'));
   const cut = new LeaderFixture();
   cut.host.holds([z(1, 0x15)], 1);

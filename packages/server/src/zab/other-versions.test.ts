@@ -50,30 +50,30 @@ describe('a declaration', () => {
 });
 
 /** An established leader with fast failure detection and the learner 3 of that version. */
-function leaderWith(version: number, more = ''): { rig: LeaderFixture; three: ScriptLink } {
-  const rig = new LeaderFixture();
-  rig.host.pace = new MemberPace(600);
-  rig.establish();
-  const three = rig.connect();
+function leaderWith(version: number, more = ''): { fixture: LeaderFixture; three: ScriptLink } {
+  const fixture = new LeaderFixture();
+  fixture.host.pace = new MemberPace(600);
+  fixture.establish();
+  const three = fixture.connect();
   const info = Buffer.concat([encodeLearnerInfo(3, 0, version), bytesOf(more)]);
-  rig.packet(three, PacketType.FOLLOWERINFO, 0, info);
-  rig.ackEpoch(three, 0, 0);
-  rig.ack(three, z(1, 0));
+  fixture.packet(three, PacketType.FOLLOWERINFO, 0, info);
+  fixture.ackEpoch(three, 0, 0);
+  fixture.ack(three, z(1, 0));
   three.takeHex();
-  return { rig, three };
+  return { fixture, three };
 }
 
 const isPing = (line: string): boolean => line.startsWith('PING');
 
 describe('a leader', () => {
   it('uses all its features with a newer learner, and ignores unknown packets', () => {
-    const { rig, three } = leaderWith(FUTURE, '0000000c 7768617465766572');
-    rig.packet(three, UNKNOWN_PACKET, 0, MORE);
-    rig.packet(three, UNKNOWN_PACKET, 0);
+    const { fixture, three } = leaderWith(FUTURE, '0000000c 7768617465766572');
+    fixture.packet(three, UNKNOWN_PACKET, 0, MORE);
+    fixture.packet(three, UNKNOWN_PACKET, 0);
     assert.equal(three.closedFor, null);
-    rig.after(200);
+    fixture.after(200);
     assert.ok(three.take().some((line) => isPing(line) && line.split(' ').length === 3));
-    assert.equal(rig.leader.handOver(3), null);
+    assert.equal(fixture.leader.handOver(3), null);
     assert.ok(three.take().some((line) => line.startsWith(`${OwnPacket.PREPARE} `)));
   });
 
@@ -86,17 +86,17 @@ describe('a leader', () => {
     ['that declares nothing', 0, 'server 3 is an Apache member'],
   ] as const) {
     it(`sends a learner ${name} only packets that it supports`, () => {
-      const { rig, three } = leaderWith(version);
-      rig.after(rig.host.limits.tickTimeMs);
+      const { fixture, three } = leaderWith(version);
+      fixture.after(fixture.host.limits.tickTimeMs);
       const pings = three.take();
       assert.ok(pings.length > 0 && pings.every(isPing));
       assert.ok(
         pings.every((line) => line.split(' ').length === 2),
         pings.join(),
       );
-      assert.equal(rig.leader.handOver(-1), why);
-      for (const owner of rig.leader.handlers.values())
-        rig.leader.broadcast?.onSessionMoved(owner, 7, 8);
+      assert.equal(fixture.leader.handOver(-1), why);
+      for (const owner of fixture.leader.handlers.values())
+        fixture.leader.broadcast?.onSessionMoved(owner, 7, 8);
       assert.deepEqual(three.take(), []);
     });
   }
@@ -104,46 +104,46 @@ describe('a leader', () => {
 
 /** A learner of an established leader of that version. */
 function learnerOf(leaderVersion: number, more = ''): LearnerFixture {
-  const rig = new LearnerFixture();
-  rig.host.pace = new MemberPace(600);
-  rig.connect();
+  const fixture = new LearnerFixture();
+  fixture.host.pace = new MemberPace(600);
+  fixture.connect();
   const info = Buffer.concat([encodeLeaderInfo(leaderVersion), bytesOf(more)]);
-  rig.hear(PacketType.LEADERINFO, z(2, 0), info);
-  rig.stored();
-  rig.hear(PacketType.DIFF, rig.host.storage.lastLoggedZxid);
-  rig.hear(UNKNOWN_PACKET, 0, MORE);
-  rig.newLeader();
-  rig.hear(UNKNOWN_PACKET, 0, MORE);
-  rig.hear(PacketType.UPTODATE, -1);
-  rig.link.take();
-  rig.host.takeDeeds();
-  return rig;
+  fixture.hear(PacketType.LEADERINFO, z(2, 0), info);
+  fixture.stored();
+  fixture.hear(PacketType.DIFF, fixture.host.storage.lastLoggedZxid);
+  fixture.hear(UNKNOWN_PACKET, 0, MORE);
+  fixture.newLeader();
+  fixture.hear(UNKNOWN_PACKET, 0, MORE);
+  fixture.hear(PacketType.UPTODATE, -1);
+  fixture.link.take();
+  fixture.host.takeDeeds();
+  return fixture;
 }
 
 describe('a learner', () => {
   it('uses the known features of a newer leader, and ignores unknown ones', () => {
     assert.equal(isOwnPacket(UNKNOWN_PACKET), false);
-    const rig = learnerOf(FUTURE, '0000000c 7768617465766572');
-    assert.equal(rig.host.leaderVersion, FUTURE);
-    rig.hear(UNKNOWN_PACKET, 0, MORE);
-    assert.deepEqual(rig.host.takeDeeds(), []);
-    assert.equal(rig.link.closedFor, null);
+    const fixture = learnerOf(FUTURE, '0000000c 7768617465766572');
+    assert.equal(fixture.host.leaderVersion, FUTURE);
+    fixture.hear(UNKNOWN_PACKET, 0, MORE);
+    assert.deepEqual(fixture.host.takeDeeds(), []);
+    assert.equal(fixture.link.closedFor, null);
     // Pauses, and something behind them that is not for us.
-    rig.hear(PacketType.PING, z(2, 0), bytesOf('00000008 0000000c'));
-    assert.deepEqual(rig.link.take(), ['PING 200000000 00000000']);
-    assert.equal(rig.learner.handOver?.requestLeadership(), true);
-    rig.link.take();
-    rig.hear(OwnPacket.HAND_OVER, z(2, 0), bytesOf(`${EIGHT_ZEROS.slice(1)}3 0000000c`));
-    assert.match(rig.host.takeDeeds().join(), /hand over to 3/);
+    fixture.hear(PacketType.PING, z(2, 0), bytesOf('00000008 0000000c'));
+    assert.deepEqual(fixture.link.take(), ['PING 200000000 00000000']);
+    assert.equal(fixture.learner.handOver?.requestLeadership(), true);
+    fixture.link.take();
+    fixture.hear(OwnPacket.HAND_OVER, z(2, 0), bytesOf(`${EIGHT_ZEROS.slice(1)}3 0000000c`));
+    assert.match(fixture.host.takeDeeds().join(), /hand over to 3/);
   });
 
   for (const version of [0, 1]) {
     it(`sends a leader of version ${version} only requests that it supports`, () => {
-      const rig = learnerOf(version);
-      assert.equal(rig.host.leaderVersion, version);
-      assert.equal(rig.learner.handOver?.requestLeadership(), false);
-      rig.hear(PacketType.PING, z(2, 0));
-      assert.deepEqual(rig.link.take(), ['PING 200000000 ']);
+      const fixture = learnerOf(version);
+      assert.equal(fixture.host.leaderVersion, version);
+      assert.equal(fixture.learner.handOver?.requestLeadership(), false);
+      fixture.hear(PacketType.PING, z(2, 0));
+      assert.deepEqual(fixture.link.take(), ['PING 200000000 ']);
     });
   }
 });

@@ -17,44 +17,44 @@ const HELD = z(1, 1);
 const START = z(2, 0);
 const [A, B, C, D] = ['a', 'b', 'c', 'd'].map((host, index) => `server.${index + 1}=${host}:1:2`);
 
-/** The rig's leader is server 1 of three; 2 and 3 follow, and so do those that are given. */
+/** The fixture's leader is server 1 of three; 2 and 3 follow, and so do those that are given. */
 function established(...others: readonly number[]): [LeaderFixture, Map<number, ScriptLink>] {
-  const rig = new LeaderFixture();
-  rig.host.holds([HELD], 1);
-  const links = new Map([[2, rig.establish()]]);
+  const fixture = new LeaderFixture();
+  fixture.host.holds([HELD], 1);
+  const links = new Map([[2, fixture.establish()]]);
   for (const sid of [3, ...others]) {
-    const link = rig.join(sid, HELD);
-    rig.ack(link, START);
+    const link = fixture.join(sid, HELD);
+    fixture.ack(link, START);
     link.take();
     links.set(sid, link);
   }
-  return [rig, links];
+  return [fixture, links];
 }
 
-/** How the rig shows data with a line end in it. */
+/** How the fixture shows data with a line end in it. */
 function hexOf(...lines: readonly (string | undefined)[]): string {
   return bytesToHex(utf8Encode(lines.join('\n')));
 }
 
 /** Proposes that configuration, which counts beside the committed one from here on. */
-function reconfigure(rig: LeaderFixture, ...lines: readonly (string | undefined)[]): number {
+function reconfigure(fixture: LeaderFixture, ...lines: readonly (string | undefined)[]): number {
   const text = lines.join('\n');
-  const { host } = rig;
-  const zxid = rig.propose(text);
+  const { host } = fixture;
+  const zxid = fixture.propose(text);
   host.verifiers = [makeVerifier(host.ensemble), makeVerifier(configOf(text))];
   host.takeDeeds();
   return zxid;
 }
 
 test('a reconfiguration needs a quorum of both the old and the new configuration', () => {
-  const [rig, links] = established(4, 5);
-  const zxid = reconfigure(rig, D, 'server.5=e:1:2', A);
-  assert.equal(rig.host.reconfig.lastSeen.members.length, 3);
-  rig.leader.broadcast?.onSynced(zxid);
-  rig.ack(links.get(2) as ScriptLink, zxid);
-  assert.deepEqual(rig.host.takeDeeds(), [], 'one of the new voters is none');
-  rig.ack(links.get(4) as ScriptLink, zxid);
-  const deeds = rig.host.takeDeeds();
+  const [fixture, links] = established(4, 5);
+  const zxid = reconfigure(fixture, D, 'server.5=e:1:2', A);
+  assert.equal(fixture.host.reconfig.lastSeen.members.length, 3);
+  fixture.leader.broadcast?.onSynced(zxid);
+  fixture.ack(links.get(2) as ScriptLink, zxid);
+  assert.deepEqual(fixture.host.takeDeeds(), [], 'one of the new voters is none');
+  fixture.ack(links.get(4) as ScriptLink, zxid);
+  const deeds = fixture.host.takeDeeds();
   assert.deepEqual(deeds, ['commit 200000001', 'activate 200000001 1']);
   for (const sid of [2, 3, 4, 5]) {
     const found = links.get(sid)?.take().at(-1);
@@ -63,98 +63,98 @@ test('a reconfiguration needs a quorum of both the old and the new configuration
 });
 
 test('earlier proposals are committed before a reconfiguration', () => {
-  const [rig, links] = established();
-  const first = rig.propose();
-  const zxid = reconfigure(rig, A, B);
-  rig.leader.broadcast?.onSynced(zxid);
-  rig.ack(links.get(3) as ScriptLink, zxid);
-  assert.deepEqual(rig.host.takeDeeds(), []);
-  rig.ack(links.get(2) as ScriptLink, zxid);
-  const [one, ...others] = rig.host.takeDeeds();
+  const [fixture, links] = established();
+  const first = fixture.propose();
+  const zxid = reconfigure(fixture, A, B);
+  fixture.leader.broadcast?.onSynced(zxid);
+  fixture.ack(links.get(3) as ScriptLink, zxid);
+  assert.deepEqual(fixture.host.takeDeeds(), []);
+  fixture.ack(links.get(2) as ScriptLink, zxid);
+  const [one, ...others] = fixture.host.takeDeeds();
   assert.equal(one, `commit ${first.toString(16)}`);
   assert.deepEqual(others, ['commit 200000002', 'activate 200000002 1']);
 });
 
 test('an observer receives the transaction and its activation in one packet', () => {
-  const [rig, links] = established();
-  const observer = rig.join(4, HELD, PacketType.OBSERVERINFO);
-  rig.ack(observer, START);
+  const [fixture, links] = established();
+  const observer = fixture.join(4, HELD, PacketType.OBSERVERINFO);
+  fixture.ack(observer, START);
   observer.take();
-  const zxid = reconfigure(rig, A, B, C);
-  rig.leader.broadcast?.onSynced(zxid);
-  rig.ack(links.get(2) as ScriptLink, zxid);
+  const zxid = reconfigure(fixture, A, B, C);
+  fixture.leader.broadcast?.onSynced(zxid);
+  fixture.ack(links.get(2) as ScriptLink, zxid);
   const head = 'INFORMANDACTIVATE 200000001 0000000000000001';
   assert.deepEqual(observer.take(), [`${head}${hexOf(A, B, C)}`]);
 });
 
 test('a replaced leader commits nothing more, and leaves after its learners', () => {
-  const [rig, links] = established();
-  const zxid = reconfigure(rig, B, C);
-  rig.host.reconfig.end = 'another leads';
-  const late = rig.propose();
-  rig.leader.broadcast?.onSynced(late);
-  for (const sid of [2, 3]) rig.ack(links.get(sid) as ScriptLink, late);
+  const [fixture, links] = established();
+  const zxid = reconfigure(fixture, B, C);
+  fixture.host.reconfig.end = 'another leads';
+  const late = fixture.propose();
+  fixture.leader.broadcast?.onSynced(late);
+  for (const sid of [2, 3]) fixture.ack(links.get(sid) as ScriptLink, late);
   const wanted = ['commit 200000001', 'activate 200000001 3', 'retiring'];
-  assert.deepEqual(rig.host.takeDeeds(), wanted, 'the later proposal is for the next epoch');
+  assert.deepEqual(fixture.host.takeDeeds(), wanted, 'the later proposal is for the next epoch');
   assert.equal(zxid + 1, late);
-  rig.after(1);
-  assert.equal(rig.leader.isOver, false);
-  const stranger = rig.connect();
+  fixture.after(1);
+  assert.equal(fixture.leader.isOver, false);
+  const stranger = fixture.connect();
   assert.equal(stranger.closedFor, 'the leader is stepping down');
-  for (const sid of [2, 3]) rig.leader.onLearnerClosed(links.get(sid) as ScriptLink);
-  rig.after(1);
-  assert.equal(rig.host.takeDeeds().at(-1), 'leave: another leads');
+  for (const sid of [2, 3]) fixture.leader.onLearnerClosed(links.get(sid) as ScriptLink);
+  fixture.after(1);
+  assert.equal(fixture.host.takeDeeds().at(-1), 'leave: another leads');
 });
 
 test('a replaced leader does not wait forever', () => {
-  const [rig, links] = established();
-  const zxid = reconfigure(rig, B, C);
-  rig.host.reconfig.end = 'another leads';
-  rig.leader.broadcast?.onSynced(zxid);
-  for (const sid of [2, 3]) rig.ack(links.get(sid) as ScriptLink, zxid);
-  rig.after(rig.host.limits.tickTimeMs);
-  assert.match(rig.host.takeDeeds().at(-1) ?? '', /^leave: /);
+  const [fixture, links] = established();
+  const zxid = reconfigure(fixture, B, C);
+  fixture.host.reconfig.end = 'another leads';
+  fixture.leader.broadcast?.onSynced(zxid);
+  for (const sid of [2, 3]) fixture.ack(links.get(sid) as ScriptLink, zxid);
+  fixture.after(fixture.host.limits.tickTimeMs);
+  assert.match(fixture.host.takeDeeds().at(-1) ?? '', /^leave: /);
 });
 
 test('a joining learner receives a pending reconfiguration as a proposal after UPTODATE', () => {
-  const [rig, links] = established();
-  const before = rig.propose();
-  reconfigure(rig, A, B);
-  const after = rig.propose();
-  const link = rig.join(4, HELD);
+  const [fixture, links] = established();
+  const before = fixture.propose();
+  reconfigure(fixture, A, B);
+  const after = fixture.propose();
+  const link = fixture.join(4, HELD);
   assert.deepEqual(link.take().slice(-2), [
     `PROPOSAL ${before.toString(16)} x`,
     'NEWLEADER 200000000 cfg',
   ]);
-  rig.ack(link, START);
+  fixture.ack(link, START);
   const wanted = ['UPTODATE ffffffffffffffff', `PROPOSAL 200000002 ${hexOf(A, B)}`];
   assert.deepEqual(link.take(), [...wanted, `PROPOSAL ${after.toString(16)} x`]);
   assert.equal(links.size, 2);
 });
 
 test('a leader that completes a configuration that excludes it does not serve', () => {
-  const rig = new LeaderFixture();
-  rig.host.reconfig.end = 'no place';
-  const link = rig.hello(2);
-  rig.stored();
-  rig.ackEpoch(link, 0, 0);
-  rig.stored();
-  rig.stored();
-  rig.ack(link, rig.epochStart);
-  assert.deepEqual(rig.host.takeDeeds(), ['retiring']);
+  const fixture = new LeaderFixture();
+  fixture.host.reconfig.end = 'no place';
+  const link = fixture.hello(2);
+  fixture.stored();
+  fixture.ackEpoch(link, 0, 0);
+  fixture.stored();
+  fixture.stored();
+  fixture.ack(link, fixture.epochStart);
+  assert.deepEqual(fixture.host.takeDeeds(), ['retiring']);
   assert.equal(link.take().at(-1), 'UPTODATE ffffffffffffffff', 'its learners are told to go on');
-  rig.leader.onLearnerClosed(link);
-  rig.after(1);
-  assert.equal(rig.host.takeDeeds().at(-1), 'leave: no place');
+  fixture.leader.onLearnerClosed(link);
+  fixture.after(1);
+  assert.equal(fixture.host.takeDeeds().at(-1), 'leave: no place');
 });
 
 test('a member of the proposed configuration counts as a member', () => {
-  const [rig] = established();
-  reconfigure(rig, A, B, D);
-  rig.hello(4, 5);
-  rig.host.now += rig.host.limits.initLimitTicks * rig.host.limits.tickTimeMs + 1;
-  rig.hello(4, 5);
-  assert.match(rig.host.takeDeeds().at(-1) ?? '', /member 4 has accepted epoch 5/);
+  const [fixture] = established();
+  reconfigure(fixture, A, B, D);
+  fixture.hello(4, 5);
+  fixture.host.now += fixture.host.limits.initLimitTicks * fixture.host.limits.tickTimeMs + 1;
+  fixture.hello(4, 5);
+  assert.match(fixture.host.takeDeeds().at(-1) ?? '', /member 4 has accepted epoch 5/);
 });
 
 test('the most up-to-date member leads next, if it is connected', () => {
@@ -188,18 +188,18 @@ test('the most up-to-date member leads next, if it is connected', () => {
 });
 
 test('a learner sees a proposed configuration immediately, during sync or broadcast', () => {
-  const rig = new LearnerFixture();
-  rig.discover();
-  rig.hear(PacketType.DIFF, z(1, 1));
-  rig.hear(PacketType.PROPOSAL, z(1, 1), [A, B].join('\n'));
-  assert.deepEqual(rig.host.takeDeeds(), ['proposed 1,2']);
-  rig.hear(PacketType.COMMIT, z(1, 1));
-  rig.newLeader();
-  rig.hear(PacketType.UPTODATE, -1);
-  rig.host.takeDeeds();
-  rig.hear(PacketType.PROPOSAL, z(2, 1), [A, C].join('\n'));
-  rig.hear(PacketType.PROPOSAL, z(2, 1), [A, D].join('\n'));
-  assert.deepEqual(rig.host.takeDeeds(), ['proposed 1,3'], 'once');
+  const fixture = new LearnerFixture();
+  fixture.discover();
+  fixture.hear(PacketType.DIFF, z(1, 1));
+  fixture.hear(PacketType.PROPOSAL, z(1, 1), [A, B].join('\n'));
+  assert.deepEqual(fixture.host.takeDeeds(), ['proposed 1,2']);
+  fixture.hear(PacketType.COMMIT, z(1, 1));
+  fixture.newLeader();
+  fixture.hear(PacketType.UPTODATE, -1);
+  fixture.host.takeDeeds();
+  fixture.hear(PacketType.PROPOSAL, z(2, 1), [A, C].join('\n'));
+  fixture.hear(PacketType.PROPOSAL, z(2, 1), [A, D].join('\n'));
+  assert.deepEqual(fixture.host.takeDeeds(), ['proposed 1,3'], 'once');
 });
 
 test('a learner leaves when its role changes, in any phase', () => {

@@ -19,16 +19,16 @@ const z = makeZxid;
 const { PROPOSAL, COMMIT, NEWLEADER, UPTODATE, DIFF, TRUNC, SNAP } = PacketType;
 
 test('S1: the leader compares learners with the end of its log, committed or not', () => {
-  const rig = new LeaderFixture();
-  rig.host.holds([z(1, 1), z(1, 2)], 1);
-  const behind = rig.hello(2, 1);
-  rig.stored();
-  rig.ackEpoch(behind, 1, z(1, 2));
+  const fixture = new LeaderFixture();
+  fixture.host.holds([z(1, 1), z(1, 2)], 1);
+  const behind = fixture.hello(2, 1);
+  fixture.stored();
+  fixture.ackEpoch(behind, 1, z(1, 2));
   assert.equal(behind.closedFor, null);
   // What is in the log, and was never committed, is history that every follower gets.
-  rig.stored();
-  rig.stored();
-  const other = rig.join(3, z(1, 1));
+  fixture.stored();
+  fixture.stored();
+  const other = fixture.join(3, z(1, 1));
   assert.deepEqual(other.take().slice(1, 4), [
     'DIFF 100000002 x',
     'PROPOSAL 100000002 x',
@@ -37,61 +37,68 @@ test('S1: the leader compares learners with the end of its log, committed or not
 });
 
 test('S2: a learner that is not known to drop dirty snapshots gets SNAP in place of TRUNC', () => {
-  const rig = new LeaderFixture();
-  rig.host.holds([z(1, 1), z(1, 2)], 1);
-  rig.establish();
-  const java = rig.javaHello(3);
-  rig.ackEpoch(java, -1, z(1, 5));
+  const fixture = new LeaderFixture();
+  fixture.host.holds([z(1, 1), z(1, 2)], 1);
+  fixture.establish();
+  const java = fixture.javaHello(3);
+  fixture.ackEpoch(java, -1, z(1, 5));
   java.rawBytes = 18;
   assert.equal(java.take()[1], 'SNAP 200000000');
-  const zabra = rig.hello(3);
-  rig.ackEpoch(zabra, -1, z(1, 5));
+  const zabra = fixture.hello(3);
+  fixture.ackEpoch(zabra, -1, z(1, 5));
   assert.equal(zabra.take()[1], 'TRUNC 100000002 x');
 });
 
 test('S3: after SNAP or TRUNC, no packet is processed until the disk matches memory', () => {
-  const rig = new LearnerFixture();
-  rig.discover();
-  rig.hear(SNAP, z(1, 9));
-  rig.learner.onSnapshotReceived(null);
-  assert.equal(rig.link.isPaused, true);
-  rig.hear(PROPOSAL, z(1, 10), 'x');
-  assert.match(rig.host.takeDeeds().join(), /leave: it sent PROPOSAL in step "installing"/);
-  assert.deepEqual(rig.host.storage.takeAsked(), ['acceptedEpoch 2', 'sync']);
+  const fixture = new LearnerFixture();
+  fixture.discover();
+  fixture.hear(SNAP, z(1, 9));
+  fixture.learner.onSnapshotReceived(null);
+  assert.equal(fixture.link.isPaused, true);
+  fixture.hear(PROPOSAL, z(1, 10), 'x');
+  assert.match(fixture.host.takeDeeds().join(), /leave: it sent PROPOSAL in step "installing"/);
+  assert.deepEqual(fixture.host.storage.takeAsked(), ['acceptedEpoch 2', 'sync']);
 });
 
 test('S4, S10: for crash safety, the history is stored, then currentEpoch, before the ACK', () => {
-  const rig = new LearnerFixture();
-  rig.discover();
-  rig.hear(DIFF, z(1, 1));
-  rig.hear(PROPOSAL, z(1, 1), 'x');
-  rig.hear(COMMIT, z(1, 1));
-  rig.link.take();
-  rig.host.storage.takeAsked();
-  rig.hear(NEWLEADER, z(2, 0), 'cfg');
-  assert.deepEqual([rig.link.take(), rig.host.storage.takeAsked()], [[], ['sync']]);
-  rig.learner.onStored(rig.host.storage.lastToken - 1);
-  assert.deepEqual([rig.link.take(), rig.host.storage.takeAsked()], [[], []], 'an older store');
-  rig.stored();
-  assert.deepEqual([rig.link.take(), rig.host.storage.takeAsked()], [[], ['currentEpoch 2']]);
-  rig.stored();
-  assert.deepEqual(rig.link.take(), ['ACK 200000000']);
+  const fixture = new LearnerFixture();
+  fixture.discover();
+  fixture.hear(DIFF, z(1, 1));
+  fixture.hear(PROPOSAL, z(1, 1), 'x');
+  fixture.hear(COMMIT, z(1, 1));
+  fixture.link.take();
+  fixture.host.storage.takeAsked();
+  fixture.hear(NEWLEADER, z(2, 0), 'cfg');
+  assert.deepEqual([fixture.link.take(), fixture.host.storage.takeAsked()], [[], ['sync']]);
+  fixture.learner.onStored(fixture.host.storage.lastToken - 1);
+  assert.deepEqual(
+    [fixture.link.take(), fixture.host.storage.takeAsked()],
+    [[], []],
+    'an older store',
+  );
+  fixture.stored();
+  assert.deepEqual(
+    [fixture.link.take(), fixture.host.storage.takeAsked()],
+    [[], ['currentEpoch 2']],
+  );
+  fixture.stored();
+  assert.deepEqual(fixture.link.take(), ['ACK 200000000']);
 });
 
 test('S5: NEWLEADER follows the complete sync data, which reflects one point in time', () => {
-  const rig = new LeaderFixture();
-  rig.host.limits.queueBytesMax = 1 << 22;
-  rig.host.holds([z(1, 5)], 1);
-  const two = rig.establish();
-  const link = rig.hello(3);
+  const fixture = new LeaderFixture();
+  fixture.host.limits.queueBytesMax = 1 << 22;
+  fixture.host.holds([z(1, 5)], 1);
+  const two = fixture.establish();
+  const link = fixture.hello(3);
   link.take();
   link.unsentBytes = 1 << 20;
-  rig.ackEpoch(link, 0, 0);
-  const zxid = rig.propose('while it streams');
-  rig.leader.broadcast?.onSynced(zxid);
-  rig.ack(two, zxid);
+  fixture.ackEpoch(link, 0, 0);
+  const zxid = fixture.propose('while it streams');
+  fixture.leader.broadcast?.onSynced(zxid);
+  fixture.ack(two, zxid);
   link.unsentBytes = 0;
-  rig.after(1);
+  fixture.after(1);
   link.rawBytes = 18;
   const names = link.take().map((line) => line.split(' ').slice(0, 2).join(' '));
   assert.deepEqual(names, [
@@ -100,7 +107,7 @@ test('S5: NEWLEADER follows the complete sync data, which reflects one point in 
     'NEWLEADER 200000000',
     'PING 200000001',
   ]);
-  rig.ack(link, z(2, 0));
+  fixture.ack(link, z(2, 0));
   assert.deepEqual(link.take(), [
     'UPTODATE ffffffffffffffff',
     'PROPOSAL 200000001 while it streams',
@@ -109,47 +116,47 @@ test('S5: NEWLEADER follows the complete sync data, which reflects one point in 
 });
 
 test('S6, leader: an early ACK is not mistaken for that of NEWLEADER, and counts after it', () => {
-  const rig = new LeaderFixture();
-  rig.establish();
-  const zxid = rig.propose();
-  const early = rig.join(3, z(1, 0));
+  const fixture = new LeaderFixture();
+  fixture.establish();
+  const zxid = fixture.propose();
+  const early = fixture.join(3, z(1, 0));
   early.take();
-  rig.ack(early, zxid);
+  fixture.ack(early, zxid);
   assert.deepEqual(early.take(), []);
-  rig.leader.broadcast?.onSynced(zxid);
-  assert.deepEqual(rig.host.takeDeeds(), [], 'its history may not be on its disk');
-  rig.ack(early, z(1, 0));
-  assert.deepEqual(rig.host.takeDeeds(), ['commit 100000001']);
+  fixture.leader.broadcast?.onSynced(zxid);
+  assert.deepEqual(fixture.host.takeDeeds(), [], 'its history may not be on its disk');
+  fixture.ack(early, z(1, 0));
+  assert.deepEqual(fixture.host.takeDeeds(), ['commit 100000001']);
   assert.deepEqual(early.take(), ['UPTODATE ffffffffffffffff', 'COMMIT 100000001']);
 });
 
 test('S6, learner: NEWLEADER is acknowledged first, even if a proposal is on disk earlier', () => {
-  const rig = new LearnerFixture();
-  rig.discover();
-  rig.hear(DIFF, 0);
-  rig.hear(PROPOSAL, z(2, 1), 'x');
-  rig.hear(NEWLEADER, z(2, 0), 'cfg');
-  rig.learner.onSynced(z(2, 1));
-  rig.stored();
-  rig.learner.onSynced(z(2, 1));
-  rig.stored();
-  assert.deepEqual(rig.link.take().slice(2), ['ACK 200000000']);
-  rig.learner.onSynced(z(2, 1));
-  assert.deepEqual(rig.link.take(), ['ACK 200000001']);
+  const fixture = new LearnerFixture();
+  fixture.discover();
+  fixture.hear(DIFF, 0);
+  fixture.hear(PROPOSAL, z(2, 1), 'x');
+  fixture.hear(NEWLEADER, z(2, 0), 'cfg');
+  fixture.learner.onSynced(z(2, 1));
+  fixture.stored();
+  fixture.learner.onSynced(z(2, 1));
+  fixture.stored();
+  assert.deepEqual(fixture.link.take().slice(2), ['ACK 200000000']);
+  fixture.learner.onSynced(z(2, 1));
+  assert.deepEqual(fixture.link.take(), ['ACK 200000001']);
 });
 
 test('S7, leader: no proposals or commits are sent between NEWLEADER and UPTODATE', () => {
-  const rig = new LeaderFixture();
-  const two = rig.establish();
-  const before = rig.propose('before');
-  const link = rig.join(3, z(1, 0));
+  const fixture = new LeaderFixture();
+  const two = fixture.establish();
+  const before = fixture.propose('before');
+  const link = fixture.join(3, z(1, 0));
   assert.deepEqual(link.take().slice(2), ['PROPOSAL 100000001 before', 'NEWLEADER 100000000 cfg']);
-  const after = rig.propose('after');
-  rig.leader.broadcast?.onSynced(after);
-  rig.ack(two, before);
-  rig.ack(two, after);
+  const after = fixture.propose('after');
+  fixture.leader.broadcast?.onSynced(after);
+  fixture.ack(two, before);
+  fixture.ack(two, after);
   assert.deepEqual(link.take(), []);
-  rig.ack(link, z(1, 0));
+  fixture.ack(link, z(1, 0));
   assert.deepEqual(link.take(), [
     'UPTODATE ffffffffffffffff',
     'PROPOSAL 100000002 after',
@@ -159,76 +166,76 @@ test('S7, leader: no proposals or commits are sent between NEWLEADER and UPTODAT
 });
 
 test('S7, learner: a COMMIT between NEWLEADER and UPTODATE is matched to its proposal', () => {
-  const rig = new LearnerFixture();
-  rig.discover();
-  rig.hear(DIFF, 0);
-  rig.hear(PROPOSAL, z(2, 1), 'x');
-  rig.newLeader();
-  rig.hear(COMMIT, z(2, 1));
-  rig.hear(PROPOSAL, z(2, 2), 'x');
-  rig.hear(UPTODATE, -1);
-  rig.hear(COMMIT, z(2, 2));
-  const deeds = rig.host.takeDeeds();
+  const fixture = new LearnerFixture();
+  fixture.discover();
+  fixture.hear(DIFF, 0);
+  fixture.hear(PROPOSAL, z(2, 1), 'x');
+  fixture.newLeader();
+  fixture.hear(COMMIT, z(2, 1));
+  fixture.hear(PROPOSAL, z(2, 2), 'x');
+  fixture.hear(UPTODATE, -1);
+  fixture.hear(COMMIT, z(2, 2));
+  const deeds = fixture.host.takeDeeds();
   assert.deepEqual(deeds, ['ensemble cfg', 'commit 200000001', 'serving 2', 'commit 200000002']);
 });
 
 test('S8: a stopped role logs nothing, sends nothing, and ignores late disk completions', () => {
-  const rig = new LearnerFixture();
-  rig.serve();
-  rig.hear(PROPOSAL, z(2, 1), 'x');
-  rig.host.storage.takeAsked();
-  rig.learner.onLinkClosed(rig.link, 'reset');
-  rig.host.takeDeeds();
-  rig.learner.onSynced(z(2, 1));
-  rig.hear(PROPOSAL, z(2, 2), 'x');
-  rig.hear(COMMIT, z(2, 1));
-  assert.deepEqual(rig.link.take(), []);
-  assert.deepEqual([rig.host.storage.takeAsked(), rig.host.takeDeeds()], [[], []]);
+  const fixture = new LearnerFixture();
+  fixture.serve();
+  fixture.hear(PROPOSAL, z(2, 1), 'x');
+  fixture.host.storage.takeAsked();
+  fixture.learner.onLinkClosed(fixture.link, 'reset');
+  fixture.host.takeDeeds();
+  fixture.learner.onSynced(z(2, 1));
+  fixture.hear(PROPOSAL, z(2, 2), 'x');
+  fixture.hear(COMMIT, z(2, 1));
+  assert.deepEqual(fixture.link.take(), []);
+  assert.deepEqual([fixture.host.storage.takeAsked(), fixture.host.takeDeeds()], [[], []]);
 });
 
 test('S13: synchronised transactions are applied before NEWLEADER is acknowledged', () => {
-  const rig = new LearnerFixture();
-  rig.discover();
-  rig.hear(DIFF, z(1, 2));
+  const fixture = new LearnerFixture();
+  fixture.discover();
+  fixture.hear(DIFF, z(1, 2));
   for (const counter of [1, 2]) {
-    rig.hear(PROPOSAL, z(1, counter), 'x');
-    rig.hear(COMMIT, z(1, counter));
+    fixture.hear(PROPOSAL, z(1, counter), 'x');
+    fixture.hear(COMMIT, z(1, counter));
   }
-  rig.hear(NEWLEADER, z(2, 0), 'cfg');
-  rig.link.take();
-  assert.equal(rig.host.lastProcessedZxid, z(1, 2));
-  rig.stored();
-  rig.stored();
-  assert.deepEqual(rig.link.take(), ['ACK 200000000']);
+  fixture.hear(NEWLEADER, z(2, 0), 'cfg');
+  fixture.link.take();
+  assert.equal(fixture.host.lastProcessedZxid, z(1, 2));
+  fixture.stored();
+  fixture.stored();
+  assert.deepEqual(fixture.link.take(), ['ACK 200000000']);
 });
 
 test('S14: a learner adds synchronised transactions to its committed log without gaps', () => {
-  const rig = new LearnerFixture();
-  rig.host.holds([z(1, 1)], 1);
-  rig.discover();
-  rig.hear(DIFF, z(1, 3));
+  const fixture = new LearnerFixture();
+  fixture.host.holds([z(1, 1)], 1);
+  fixture.discover();
+  fixture.hear(DIFF, z(1, 3));
   for (const counter of [2, 3]) {
-    rig.hear(PROPOSAL, z(1, counter), 'x');
-    rig.hear(COMMIT, z(1, counter));
+    fixture.hear(PROPOSAL, z(1, counter), 'x');
+    fixture.hear(COMMIT, z(1, counter));
   }
-  rig.newLeader();
-  rig.hear(UPTODATE, -1);
-  rig.hear(PROPOSAL, z(2, 1), 'x');
-  rig.hear(COMMIT, z(2, 1));
-  const { committedLog } = rig.host;
+  fixture.newLeader();
+  fixture.hear(UPTODATE, -1);
+  fixture.hear(PROPOSAL, z(2, 1), 'x');
+  fixture.hear(COMMIT, z(2, 1));
+  const { committedLog } = fixture.host;
   const zxids = Array.from({ length: committedLog.length }, (_, i) => committedLog.at(i).zxid);
   assert.deepEqual(zxids, [z(1, 1), z(1, 2), z(1, 3), z(2, 1)]);
 });
 
 test('S15: no transaction is lost between the sync decision and learner registration', () => {
-  const rig = new LeaderFixture();
-  const two = rig.establish();
-  const zxids = [1, 2, 3].map(() => rig.propose());
-  rig.leader.broadcast?.onSynced(zxids[0] as number);
-  rig.ack(two, zxids[0] as number);
-  rig.host.lastProcessedZxid = z(1, 1);
-  const link = rig.hello(3);
-  rig.ackEpoch(link, 0, 0);
+  const fixture = new LeaderFixture();
+  const two = fixture.establish();
+  const zxids = [1, 2, 3].map(() => fixture.propose());
+  fixture.leader.broadcast?.onSynced(zxids[0] as number);
+  fixture.ack(two, zxids[0] as number);
+  fixture.host.lastProcessedZxid = z(1, 1);
+  const link = fixture.hello(3);
+  fixture.ackEpoch(link, 0, 0);
   link.rawBytes = 18;
   const first = link.take();
   assert.deepEqual(first.filter((line) => !line.startsWith('body')).slice(1), [
@@ -237,10 +244,10 @@ test('S15: no transaction is lost between the sync decision and learner registra
     'PROPOSAL 100000003 x',
     'NEWLEADER 100000000 cfg',
   ]);
-  rig.leader.broadcast?.onSynced(zxids[2] as number);
-  rig.ack(two, zxids[2] as number);
-  rig.propose();
-  rig.ack(link, z(1, 0));
+  fixture.leader.broadcast?.onSynced(zxids[2] as number);
+  fixture.ack(two, zxids[2] as number);
+  fixture.propose();
+  fixture.ack(link, z(1, 0));
   assert.deepEqual(link.take(), [
     'UPTODATE ffffffffffffffff',
     'COMMIT 100000002',
@@ -343,23 +350,23 @@ test('S20: truncated and malformed votes are dropped, and the mesh keeps running
 
 test('a proposal that a follower acknowledged is never truncated while the ACK may count', () => {
   // Released leaders answer this follower with TRUNC, though its ACK may commit the proposal.
-  const rig = new LeaderFixture();
-  const two = rig.establish();
-  const zxid = rig.propose();
-  rig.ack(two, zxid);
-  rig.leader.onLearnerClosed(two);
-  const again = rig.join(2, zxid);
+  const fixture = new LeaderFixture();
+  const two = fixture.establish();
+  const zxid = fixture.propose();
+  fixture.ack(two, zxid);
+  fixture.leader.onLearnerClosed(two);
+  const again = fixture.join(2, zxid);
   assert.equal(again.take()[1], 'DIFF 100000001');
-  rig.host.takeDeeds();
-  rig.leader.broadcast?.onSynced(zxid);
-  assert.deepEqual(rig.host.takeDeeds(), ['commit 100000001']);
+  fixture.host.takeDeeds();
+  fixture.leader.broadcast?.onSynced(zxid);
+  assert.deepEqual(fixture.host.takeDeeds(), ['commit 100000001']);
   assert.equal(again.closedFor, null);
 });
 
 test('S11: a TRUNC that fails on disk is never treated as successful', () => {
-  const rig = new LearnerFixture();
-  rig.host.holds([z(1, 5)], 1);
-  rig.discover();
-  rig.hear(TRUNC, z(1, 2));
-  assert.throws(() => rig.learner.onTruncated(true), /TRUNC ended at another zxid/);
+  const fixture = new LearnerFixture();
+  fixture.host.holds([z(1, 5)], 1);
+  fixture.discover();
+  fixture.hear(TRUNC, z(1, 2));
+  assert.throws(() => fixture.learner.onTruncated(true), /TRUNC ended at another zxid/);
 });

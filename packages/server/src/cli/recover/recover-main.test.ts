@@ -132,7 +132,7 @@ describe('zabra recover, with unsafe requests', () => {
 
   const refused: readonly (readonly [string, number, RegExp, () => void])[] = [
     [
-      'a server that stands alone',
+      'a standalone server',
       1,
       /not a member of an ensemble/,
       () => configure('clientPort=0', ...RULES),

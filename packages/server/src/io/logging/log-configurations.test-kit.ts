@@ -6,7 +6,7 @@ import path from 'node:path';
 import process from 'node:process';
 import { afterEach, beforeEach } from 'node:test';
 import type { LogEvent, LogLevel } from '../../peer/api/ready.ts';
-import { LogRig } from './log-fixture.test-kit.ts';
+import { LogFixture } from './log-fixture.test-kit.ts';
 
 export const AUDIT = 'org.apache.zookeeper.audit.Slf4jAuditLogger';
 export const CORE = 'ch.qos.logback.core';
@@ -39,8 +39,8 @@ export function rigOf(
   content: string | Buffer,
   properties: Readonly<Record<string, string>> = {},
   startMs = START_MS,
-): LogRig {
-  return new LogRig(configurationFile(content), properties, startMs);
+): LogFixture {
+  return new LogFixture(configurationFile(content), properties, startMs);
 }
 
 /** One appender, `A`, of the root logger. */

@@ -13,7 +13,7 @@ import type { LogEvent } from '../../peer/api/ready.ts';
 import { LogRouter } from './log-router.ts';
 import { RollingFile } from './rolling-file.ts';
 
-export class LogRig {
+export class LogFixture {
   readonly plan: LogPlan;
   readonly console = { stdout: '', stderr: '' };
   readonly #router: LogRouter;

@@ -24,7 +24,7 @@ import {
   START_MS,
   useWorkingDirectory,
 } from './log-configurations.test-kit.ts';
-import { filesBelow, LogRig } from './log-fixture.test-kit.ts';
+import { filesBelow, LogFixture } from './log-fixture.test-kit.ts';
 
 useWorkingDirectory();
 
@@ -48,27 +48,32 @@ const auditFile = (file: string, more = '') => {
   );
 };
 
-async function outputOf(rig: LogRig, events = EVERY_LEVEL): Promise<Record<string, string>> {
-  await rig.log(events, START_MS);
-  await rig.close();
-  return { ...filesBelow('.'), ...rig.console };
+async function outputOf(
+  fixture: LogFixture,
+  events = EVERY_LEVEL,
+): Promise<Record<string, string>> {
+  await fixture.log(events, START_MS);
+  await fixture.close();
+  return { ...filesBelow('.'), ...fixture.console };
 }
 
 it('a non-additive logger with only ignored elements logs to standard output', async () => {
   const reference = '<appender-ref ref="F"/>';
   for (const ignored of [`<if condition="x"><then>${reference}</then></if>`, '<AppenderRef/>']) {
-    const rig = rigOf(auditFile('a.log').replace(reference, ignored));
-    const { stdout = '' } = await outputOf(rig, [{ ...event('kept'), source: 'Slf4jAuditLogger' }]);
+    const fixture = rigOf(auditFile('a.log').replace(reference, ignored));
+    const { stdout = '' } = await outputOf(fixture, [
+      { ...event('kept'), source: 'Slf4jAuditLogger' },
+    ]);
     assert.match(stdout, /kept/);
   }
 });
 
 it("log4j's enhanced layout has long conversion words", async () => {
-  const rig = rigOf(`log4j.rootLogger=INFO,A
+  const fixture = rigOf(`log4j.rootLogger=INFO,A
     log4j.appender.A=org.apache.log4j.ConsoleAppender
     log4j.appender.A.layout=org.apache.log4j.EnhancedPatternLayout
     log4j.appender.A.layout.ConversionPattern=%date{HH:mm} %-5level [%thread] %logger{1} %message`);
-  const { stdout } = await outputOf(rig, [event('text')]);
+  const { stdout } = await outputOf(fixture, [event('text')]);
   assert.equal(stdout, '12:00 INFO  [main] Leader text');
 });
 
@@ -97,8 +102,8 @@ it("%replace reads Java's expressions, and hides the text if it cannot", async (
     ['[a-z&amp;&amp;[^e]]', '? \n'],
   ]) {
     const pattern = `<pattern>%replace(%m){'${expression}','_'} %n</pattern>`;
-    const rig = rigOf(logback('ConsoleAppender', `<encoder>${pattern}</encoder>`));
-    assert.equal((await outputOf(rig, [event('a.b')]))['stdout'], expected);
+    const fixture = rigOf(logback('ConsoleAppender', `<encoder>${pattern}</encoder>`));
+    assert.equal((await outputOf(fixture, [event('a.b')]))['stdout'], expected);
   }
 });
 
@@ -150,10 +155,10 @@ describe('logs one warning and loses no line for a problem with', () => {
   ];
   for (const [what, configuration, warning] of rows) {
     it(what, async () => {
-      const rig = rigOf(configuration);
-      assert.equal(rig.plan.warnings.length, 1, rig.plan.warnings.join('\n'));
-      assert.match(rig.plan.warnings[0] ?? '', warning);
-      assert.match(Object.values(await outputOf(rig)).join(''), /@info/);
+      const fixture = rigOf(configuration);
+      assert.equal(fixture.plan.warnings.length, 1, fixture.plan.warnings.join('\n'));
+      assert.match(fixture.plan.warnings[0] ?? '', warning);
+      assert.match(Object.values(await outputOf(fixture)).join(''), /@info/);
     });
   }
 });
@@ -188,15 +193,15 @@ describe('the audit log', () => {
   const isOn = { 'zookeeper.audit.enable': 'true' };
 
   it('keeps its level and its pattern under zabra.logLevel and zabra.log', async () => {
-    const rig = rigOf(auditFile('a'), { 'zabra.logLevel': 'error', 'zabra.log': 'json' });
-    const { a, stdout = '' } = await outputOf(rig, [audit('x\ty'), ...EVERY_LEVEL]);
+    const fixture = rigOf(auditFile('a'), { 'zabra.logLevel': 'error', 'zabra.log': 'json' });
+    const { a, stdout = '' } = await outputOf(fixture, [audit('x\ty'), ...EVERY_LEVEL]);
     assert.equal(a, 'x\ty\n');
     assert.equal(JSON.parse(stdout).message, '@error');
   });
 
   it('has the logger name of ZooKeeper 3.6 if the file uses that', async () => {
-    const rig = rigOf(auditFile('a').replace('Slf4j', 'Log4j').replaceAll('%m', '%c{0} %m'));
-    assert.equal((await outputOf(rig, [audit('x')]))['a'], 'Log4jAuditLogger x\n');
+    const fixture = rigOf(auditFile('a').replace('Slf4j', 'Log4j').replaceAll('%m', '%c{0} %m'));
+    assert.equal((await outputOf(fixture, [audit('x')]))['a'], 'Log4jAuditLogger x\n');
   });
 
   it('is written through an asynchronous appender to a path from the environment', async () => {
@@ -204,9 +209,9 @@ describe('the audit log', () => {
     const queue = `<appender name="Q" class="ch.qos.logback.classic.AsyncAppender">
       <appender-ref ref="F"/></appender>`;
     const text = auditFile('${ZABRA_TEST_LOGS}/a', queue).replace('"F"/></logger', '"Q"/></logger');
-    const rig = rigOf(text, isOn);
-    assert.deepEqual(rig.plan.warnings, []);
-    assert.equal((await outputOf(rig, [audit('x')]))['volume/a'], 'x\n');
+    const fixture = rigOf(text, isOn);
+    assert.deepEqual(fixture.plan.warnings, []);
+    assert.equal((await outputOf(fixture, [audit('x')]))['volume/a'], 'x\n');
   });
 
   it('causes a warning if its level hides it', () => {
@@ -230,9 +235,12 @@ describe('the audit log', () => {
       [onConsole(threshold('WARN')), 'info', undefined],
       [onConsole(threshold('WARN')), undefined, 'the threshold'],
     ] as const) {
-      const rig = rigOf(text, level === undefined ? isOn : { ...isOn, 'zabra.logLevel': level });
-      assert.equal(/but (\S+Level|the \w+)/.exec(rig.plan.warnings.join())?.[1], cause);
-      const output = Object.values(await outputOf(rig, [audit('@x')])).join('');
+      const fixture = rigOf(
+        text,
+        level === undefined ? isOn : { ...isOn, 'zabra.logLevel': level },
+      );
+      assert.equal(/but (\S+Level|the \w+)/.exec(fixture.plan.warnings.join())?.[1], cause);
+      const output = Object.values(await outputOf(fixture, [audit('@x')])).join('');
       assert.equal(output.includes('@x'), cause === undefined);
       fs.rmSync('a', { force: true });
     }
@@ -240,9 +248,9 @@ describe('the audit log', () => {
 
   it('is not hidden by a logger of ZooKeeper 3.6 that is switched off', async () => {
     const old = `<logger name="${AUDIT.replace('Slf4j', 'Log4j')}" level="OFF"/>`;
-    const rig = rigOf(auditFile('a', old).replace('.Slf4jAuditLogger', ''), isOn);
-    assert.deepEqual(rig.plan.warnings, []);
-    assert.equal((await outputOf(rig, [audit('x')]))['a'], 'x\n');
+    const fixture = rigOf(auditFile('a', old).replace('.Slf4jAuditLogger', ''), isOn);
+    assert.deepEqual(fixture.plan.warnings, []);
+    assert.equal((await outputOf(fixture, [audit('x')]))['a'], 'x\n');
   });
 
   it('prevents startup only for configuration files that version 0.2.0 also refused', () => {
@@ -277,25 +285,25 @@ describe('a configuration file', () => {
   };
   for (const [name, bytes] of Object.entries(variants)) {
     it(`is read with ${name}`, async () => {
-      const rig = rigOf(bytes);
-      assert.deepEqual(rig.plan.warnings, []);
-      assert.equal((await outputOf(rig, [event('x')]))['é'], 'x\n');
+      const fixture = rigOf(bytes);
+      assert.deepEqual(fixture.plan.warnings, []);
+      assert.equal((await outputOf(fixture, [event('x')]))['é'], 'x\n');
     });
   }
 
   it('may define properties inside an appender', async () => {
     const encoder = '<encoder><variable name="p" value="%m!"/><pattern>${p}</pattern></encoder>';
     const body = `<property name="f" value="a"/><file>\${f}</file>${encoder}`;
-    const rig = rigOf(logback('FileAppender', body));
-    assert.deepEqual(rig.plan.warnings, []);
-    assert.equal((await outputOf(rig, [event('x')]))['a'], 'x!');
+    const fixture = rigOf(logback('FileAppender', body));
+    assert.deepEqual(fixture.plan.warnings, []);
+    assert.equal((await outputOf(fixture, [event('x')]))['a'], 'x!');
   });
 
   it('that hides a system property causes a warning', async () => {
     const hiding = auditFile('${dir}/a', '<property name="dir" value="own"/>');
-    const rig = rigOf(hiding, { dir: 'flag' });
-    assert.match(rig.plan.warnings.join(), /system property "dir" is ignored/);
-    assert.equal((await outputOf(rig, [audit('x')]))['own/a'], 'x\n');
+    const fixture = rigOf(hiding, { dir: 'flag' });
+    assert.match(fixture.plan.warnings.join(), /system property "dir" is ignored/);
+    assert.equal((await outputOf(fixture, [audit('x')]))['own/a'], 'x\n');
   });
 
   it('of log4j is used only if logback.xml has no appender', async () => {
@@ -305,9 +313,9 @@ describe('a configuration file', () => {
   });
 
   it('that is missing leaves the default line on standard output', async () => {
-    const rig = new LogRig('none.xml', {}, START_MS);
-    assert.match(rig.plan.warnings.join(), /"none\.xml": ENOENT/);
-    const { stdout } = await outputOf(rig, [event('LEADING')]);
+    const fixture = new LogFixture('none.xml', {}, START_MS);
+    assert.match(fixture.plan.warnings.join(), /"none\.xml": ENOENT/);
+    const { stdout } = await outputOf(fixture, [event('LEADING')]);
     assert.equal(stdout, '2031-05-20 12:00:00,000 [myid:3] - INFO  [main:Leader@0] - LEADING\n');
   });
 
@@ -325,10 +333,10 @@ describe('a configuration file', () => {
     const property = fc.asyncProperty(whole, fc.nat(), fc.nat(40), async (all, at, count) => {
       const start = at % all.length;
       fs.writeFileSync('a.log', 'earlier\n');
-      const rig = rigOf(all.slice(0, start) + all.slice(start + count));
-      await rig.log([event('x')], START_MS);
-      await rig.close();
-      assert.doesNotMatch(rig.plan.warnings.join(), /undefined|is not a function/);
+      const fixture = rigOf(all.slice(0, start) + all.slice(start + count));
+      await fixture.log([event('x')], START_MS);
+      await fixture.close();
+      assert.doesNotMatch(fixture.plan.warnings.join(), /undefined|is not a function/);
       assert.match(Object.values(filesBelow('.')).join(''), /earlier/);
       for (const name of fs.readdirSync('.')) fs.rmSync(name, { recursive: true });
     });

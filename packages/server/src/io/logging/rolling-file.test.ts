@@ -15,7 +15,7 @@ import {
   START_MS,
   useWorkingDirectory,
 } from './log-configurations.test-kit.ts';
-import { filesBelow, type LogRig } from './log-fixture.test-kit.ts';
+import { filesBelow, type LogFixture } from './log-fixture.test-kit.ts';
 import { RETRY_MS } from './rolling-file.ts';
 
 useWorkingDirectory();
@@ -32,12 +32,16 @@ function seed(files: Record<string, string>): void {
 }
 
 /** Each word is a line. */
-async function log(rig: LogRig, words: string, afterMs = 0): Promise<Record<string, string>> {
-  await rig.log(
+async function log(
+  fixture: LogFixture,
+  words: string,
+  afterMs = 0,
+): Promise<Record<string, string>> {
+  await fixture.log(
     words.split(' ').map((word) => event(word)),
     START_MS + afterMs,
   );
-  await rig.close();
+  await fixture.close();
   return filesBelow('.');
 }
 
@@ -52,9 +56,9 @@ describe('a file without a size limit is not rolled at 10 MB', () => {
       seed({});
       fs.truncateSync('a.log', 30 << 20);
       fs.utimesSync('a.log', new Date(START_MS), new Date(START_MS));
-      const rig = rigOf(configuration);
-      await rig.log([event('1'), event('2')], START_MS);
-      await rig.close();
+      const fixture = rigOf(configuration);
+      await fixture.log([event('1'), event('2')], START_MS);
+      await fixture.close();
       assert.deepEqual(fs.readdirSync('.'), ['a.log']);
       assert.equal(fs.statSync('a.log').size, (30 << 20) + '\n1\n2\n'.length);
     });
@@ -80,28 +84,28 @@ describe('rolling by size', () => {
   });
 
   it('notices that another program has truncated the file', async () => {
-    const rig = rigOf(WINDOW);
-    await rig.log([event('1')], START_MS);
+    const fixture = rigOf(WINDOW);
+    await fixture.log([event('1')], START_MS);
     fs.truncateSync('a.log');
-    assert.deepEqual(await log(rig, '2'), { 'a.log': '2\n' });
+    assert.deepEqual(await log(fixture, '2'), { 'a.log': '2\n' });
   });
 
   it('uses the first policy for a file that two appenders name, one through a link', async () => {
     fs.symlinkSync('.', 'link');
     const second = log4j('RollingFileAppender', 'File=link/a', 'MaxFileSize=1', 'MaxBackupIndex=0');
     const text = `${log4j('FileAppender', 'File=a')}${second.replaceAll('.A', '.B')}`;
-    const rig = rigOf(`${text}log4j.rootLogger=INFO, A, B`);
-    assert.match(rig.plan.warnings.join(), /another appender writes the same file/);
+    const fixture = rigOf(`${text}log4j.rootLogger=INFO, A, B`);
+    assert.match(fixture.plan.warnings.join(), /another appender writes the same file/);
     fs.unlinkSync('link');
-    assert.deepEqual(await log(rig, '1'), { a: '1\n1\n' });
+    assert.deepEqual(await log(fixture, '1'), { a: '1\n1\n' });
   });
 });
 
 describe('rolling by time', () => {
   it('names the archive after its last write when the server restarts days later', async () => {
     seed({ 'a.log': 'before\n' });
-    const rig = rigOf(rolling('TimeBased', 'a.%d.zip'), {}, START_MS + 3 * DAY_MS);
-    const files = await log(rig, '1', 3 * DAY_MS);
+    const fixture = rigOf(rolling('TimeBased', 'a.%d.zip'), {}, START_MS + 3 * DAY_MS);
+    const files = await log(fixture, '1', 3 * DAY_MS);
     assert.deepEqual(files, { 'a.2031-05-20.zip': 'before\n', 'a.log': '1\n' });
   });
 
@@ -111,20 +115,21 @@ describe('rolling by time', () => {
       seed({ 'a.log': 'first\n' });
       await log(rigOf(text), '1', DAY_MS);
       seed({ 'a.log': 'second\n' });
-      const rig = rigOf(text);
-      assert.deepEqual(await log(rig, '2', DAY_MS), {
+      const fixture = rigOf(text);
+      assert.deepEqual(await log(fixture, '2', DAY_MS), {
         [`a.2031-05-20${suffix}`]: 'first\n',
         [`a.2031-05-20_1${suffix}`]: 'second\n',
         'a.log': '2\n',
       });
-      assert.match(rig.console.stderr, /already exists/);
+      assert.match(fixture.console.stderr, /already exists/);
     });
   }
 
   it('keeps both hours of the same name at the end of summer time', async () => {
     const startMs = Date.parse('2031-10-26T00:30Z');
-    const rig = rigOf(rolling('TimeBased', 'a.%d{dd-HH, Europe/Berlin}'), {}, startMs);
-    for (const hour of [0, 1, 2]) await log(rig, `${hour}`, startMs - START_MS + hour * HOUR_MS);
+    const fixture = rigOf(rolling('TimeBased', 'a.%d{dd-HH, Europe/Berlin}'), {}, startMs);
+    for (const hour of [0, 1, 2])
+      await log(fixture, `${hour}`, startMs - START_MS + hour * HOUR_MS);
     assert.deepEqual(filesBelow('.'), { 'a.26-02': '0\n1\n', 'a.log': '2\n' });
   });
 
@@ -141,8 +146,8 @@ describe('rolling by time', () => {
 
   it('does not mistake a kept archive for an expired one of the same name', async () => {
     seed({ 'a.log': 'before\n' });
-    const rig = rigOf(rolling('TimeBased', 'a.%d{EEE}', '<maxHistory>3</maxHistory>'));
-    assert.deepEqual(await log(rig, '1', DAY_MS), { 'a.Tue': 'before\n', 'a.log': '1\n' });
+    const fixture = rigOf(rolling('TimeBased', 'a.%d{EEE}', '<maxHistory>3</maxHistory>'));
+    assert.deepEqual(await log(fixture, '1', DAY_MS), { 'a.Tue': 'before\n', 'a.log': '1\n' });
   });
 });
 
@@ -158,10 +163,10 @@ describe('a long history', () => {
   it('is searched once for totalSizeCap, which also applies to a late archive', async (t) => {
     seed({ 'a.log': 'too long\n' });
     const cap = '<totalSizeCap>5</totalSizeCap><cleanHistoryOnStart>true</cleanHistoryOnStart>';
-    const rig = rigOf(rolling('TimeBased', 'a.%d', limits + cap), {}, START_MS + 3 * DAY_MS);
-    await rig.close();
+    const fixture = rigOf(rolling('TimeBased', 'a.%d', limits + cap), {}, START_MS + 3 * DAY_MS);
+    await fixture.close();
     const lstat = t.mock.method(fs, 'lstatSync');
-    assert.deepEqual(await log(rig, '1', 3 * DAY_MS), { 'a.log': '1\n' });
+    assert.deepEqual(await log(fixture, '1', 3 * DAY_MS), { 'a.log': '1\n' });
     assert.ok(lstat.mock.callCount() < 100, `${lstat.mock.callCount()} calls`);
   });
 });
@@ -174,43 +179,46 @@ describe('after a failure', () => {
 
   it('to open the file, lines go to standard error until it can be opened', async () => {
     fs.mkdirSync('a.log');
-    const rig = rigOf(PLAIN);
-    await log(rig, '1');
-    await log(rig, '2');
+    const fixture = rigOf(PLAIN);
+    await log(fixture, '1');
+    await log(fixture, '2');
     fs.rmdirSync('a.log');
-    assert.deepEqual(await log(rig, '3'), { 'a.log': '3\n' });
-    assert.match(rig.console.stderr, /^Cannot write.*EISDIR.*\n1\n2\nThe log file.*again\n$/);
+    assert.deepEqual(await log(fixture, '3'), { 'a.log': '3\n' });
+    assert.match(fixture.console.stderr, /^Cannot write.*EISDIR.*\n1\n2\nThe log file.*again\n$/);
   });
 
   it('of a full disk, the partial line and the rest go to standard error', async (t) => {
-    const rig = rigOf(PLAIN);
+    const fixture = rigOf(PLAIN);
     const { writeSync } = fs;
     const full = t.mock.method(fs, 'writeSync', (fd: number, bytes: Buffer, offset: number) => {
       if (offset === 0) return writeSync(fd, bytes, 0, 6);
       throw new Error('ENOSPC');
     });
-    await rig.log(
+    await fixture.log(
       ['one', 'two', 'three'].map((word) => event(word)),
       START_MS,
     );
     full.mock.restore();
-    assert.deepEqual(await log(rig, 'four'), { 'a.log': 'one\ntw\nfour\n' });
-    assert.match(rig.console.stderr, /^Cannot write.*ENOSPC.*\ntwo\nthree\nThe log file/);
+    assert.deepEqual(await log(fixture, 'four'), { 'a.log': 'one\ntw\nfour\n' });
+    assert.match(fixture.console.stderr, /^Cannot write.*ENOSPC.*\ntwo\nthree\nThe log file/);
   });
 
   it('to rename, the file grows, and retries delete no further archives', async (t) => {
-    const rig = rigOf(WINDOW);
-    await log(rig, '1 2 3');
+    const fixture = rigOf(WINDOW);
+    await log(fixture, '1 2 3');
     const { renameSync } = fs;
     const failing = t.mock.method(fs, 'renameSync', (from: string, to: string) => {
       if (from.endsWith('a.log')) throw new Error('EBUSY');
       renameSync(from, to);
     });
-    await log(rig, '4 5');
-    assert.deepEqual(await log(rig, '6', RETRY_MS), { 'a.log': '3\n4\n5\n6\n', 'old/a.2': '2\n' });
-    assert.equal(rig.console.stderr.match(/Cannot roll.*EBUSY/g)?.length, 2);
+    await log(fixture, '4 5');
+    assert.deepEqual(await log(fixture, '6', RETRY_MS), {
+      'a.log': '3\n4\n5\n6\n',
+      'old/a.2': '2\n',
+    });
+    assert.equal(fixture.console.stderr.match(/Cannot roll.*EBUSY/g)?.length, 2);
     failing.mock.restore();
-    assert.equal((await log(rig, '7', 2 * RETRY_MS))['old/a.1'], '3\n4\n5\n6\n');
+    assert.equal((await log(fixture, '7', 2 * RETRY_MS))['old/a.1'], '3\n4\n5\n6\n');
   });
 
   it('to rename across file systems, the file is copied', async (t) => {
@@ -234,27 +242,30 @@ describe('after a failure', () => {
       if (file.endsWith('a.log')) throw new Error('EACCES');
       unlinkSync(file);
     });
-    const rig = rigOf(WINDOW);
-    for (const retry of [0, 1]) await log(rig, 'x', retry * RETRY_MS);
-    const files = await log(rig, 'x', 2 * RETRY_MS);
+    const fixture = rigOf(WINDOW);
+    for (const retry of [0, 1]) await log(fixture, 'x', retry * RETRY_MS);
+    const files = await log(fixture, 'x', 2 * RETRY_MS);
     assert.deepEqual(files, { 'a.log': 'active\nx\nx\nx\n', 'old/a.2': 'kept\n' });
   });
 
   it('to compress, the archive stays uncompressed', async (t) => {
     seed({ 'a.log': 'before\n' });
     t.mock.method(fs, 'fsyncSync', () => assert.fail('EIO'));
-    const rig = rigOf(rolling('TimeBased', 'a.%d.gz'));
-    assert.deepEqual(await log(rig, '1', DAY_MS), { 'a.2031-05-20': 'before\n', 'a.log': '1\n' });
-    assert.match(rig.console.stderr, /^Cannot compress.*EIO/);
+    const fixture = rigOf(rolling('TimeBased', 'a.%d.gz'));
+    assert.deepEqual(await log(fixture, '1', DAY_MS), {
+      'a.2031-05-20': 'before\n',
+      'a.log': '1\n',
+    });
+    assert.match(fixture.console.stderr, /^Cannot compress.*EIO/);
   });
 });
 
 it('a reopened file is a new one, and is not emptied again', async () => {
-  const rig = rigOf(log4j('FileAppender', 'File=a.log', 'Append=false'));
-  await rig.log([event('1')], START_MS);
-  rig.reopen();
-  await rig.log([event('2')], START_MS);
+  const fixture = rigOf(log4j('FileAppender', 'File=a.log', 'Append=false'));
+  await fixture.log([event('1')], START_MS);
+  fixture.reopen();
+  await fixture.log([event('2')], START_MS);
   fs.renameSync('a.log', 'moved');
-  rig.reopen();
-  assert.deepEqual(await log(rig, '3'), { 'a.log': '3\n', moved: '1\n2\n' });
+  fixture.reopen();
+  assert.deepEqual(await log(fixture, '3'), { 'a.log': '3\n', moved: '1\n2\n' });
 });

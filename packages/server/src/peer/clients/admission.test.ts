@@ -18,8 +18,8 @@ function codes(client: FixtureClient): string[] {
   return client.replies().map(({ xid, err }) => `${xid} ${err}`);
 }
 
-function held(bed: ServerFixture): number {
-  return bed.server.stats.throttleWaitCount;
+function held(fixture: ServerFixture): number {
+  return fixture.server.stats.throttleWaitCount;
 }
 
 /** What one connection makes the server hold: queued requests and bytes that are no frame yet. */
@@ -48,83 +48,83 @@ function multiOf(xid: number, dataBytes: number): Uint8Array {
 
 describe('request_throttle_max_requests', () => {
   it('queues excess requests, and answers all of them in order', () => {
-    const bed = bedWith({ requestsMax: 2 });
-    const client = bed.client();
-    const other = bed.client();
-    bed.disk.isLogStuck = true;
+    const fixture = bedWith({ requestsMax: 2 });
+    const client = fixture.client();
+    const other = fixture.client();
+    fixture.disk.isLogStuck = true;
     for (let xid = 1; xid <= 5; xid++) client.create(xid, `/a${xid}`);
-    bed.run();
+    fixture.run();
     other.getData(1, '/');
     client.getData(6, '/a5');
     client.request(-2, OpCode.ping);
-    bed.run();
+    fixture.run();
     assert.equal(
-      bed.server.stats.outstandingRequests,
+      fixture.server.stats.outstandingRequests,
       2 + 1,
       'two writes, and the ping behind them',
     );
-    assert.equal(held(bed), 5);
+    assert.equal(held(fixture), 5);
     assert.deepEqual(codes(other), [], 'a read waits as well');
-    bed.disk.isLogStuck = false;
-    bed.run();
+    fixture.disk.isLogStuck = false;
+    fixture.run();
     assert.deepEqual(codes(client), [...[1, 2, 3, 4, 5, 6].map((xid) => `${xid} OK`), '-2 OK']);
     assert.deepEqual(codes(other), ['1 OK']);
-    assert.equal(bed.server.stats.outstandingRequests, 0);
-    assert.equal(bed.server.stats.throttleQueueTimeMs.count, 5);
+    assert.equal(fixture.server.stats.outstandingRequests, 0);
+    assert.equal(fixture.server.stats.throttleQueueTimeMs.count, 5);
   });
 
   it('never has more requests in progress than the limit', () => {
-    const bed = bedWith({ requestsMax: 3 });
-    const clients = [bed.client(), bed.client(), bed.client()];
+    const fixture = bedWith({ requestsMax: 3 });
+    const clients = [fixture.client(), fixture.client(), fixture.client()];
     for (let xid = 1; xid <= 20; xid++) {
       for (const client of clients) client.setData(xid, '/', new Uint8Array(xid));
     }
     let most = 0;
     for (let turn = 0; turn < 300; turn++) {
-      bed.turn();
-      most = Math.max(most, bed.server.stats.outstandingRequests);
+      fixture.turn();
+      most = Math.max(most, fixture.server.stats.outstandingRequests);
     }
     assert.equal(most, 3);
     for (const client of clients) assert.equal(client.replies().length, 20);
   });
 
   it('queues connects, multis, syncs and closeSession, and loses none', () => {
-    const bed = bedWith({ requestsMax: 1 });
-    const client = bed.client();
-    bed.disk.isLogStuck = true;
+    const fixture = bedWith({ requestsMax: 1 });
+    const client = fixture.client();
+    fixture.disk.isLogStuck = true;
     client.create(1, '/a');
-    bed.run();
+    fixture.run();
     client.sendRaw(multiOf(2, 10));
     client.request(3, OpCode.sync, (w) => w.string('/a'));
     client.request(4, OpCode.closeSession);
-    const late = bed.connect();
+    const late = fixture.connect();
     late.greet({});
-    bed.run();
-    assert.equal(held(bed), 4);
+    fixture.run();
+    assert.equal(held(fixture), 4);
     assert.equal(late.connection.state, 'connecting');
-    bed.disk.isLogStuck = false;
-    bed.run();
+    fixture.disk.isLogStuck = false;
+    fixture.run();
     assert.deepEqual(codes(client), ['1 OK', '2 OK', '3 OK', '4 OK']);
     assert.equal(client.closed, 'gently');
     assert.equal(late.connection.state, 'open');
-    assert.notEqual(bed.server.state.database.tree.nodes.find('/m2'), 0);
+    assert.notEqual(fixture.server.state.database.tree.nodes.find('/m2'), 0);
   });
 
   it('is not blocked by a client that does not read', () => {
-    const bed = bedWith({ requestsMax: 2 });
-    const [slow, client] = [bed.client(), bed.client()];
+    const fixture = bedWith({ requestsMax: 2 });
+    const [slow, client] = [fixture.client(), fixture.client()];
     slow.create(1, '/big', new Uint8Array(512 * 1024));
-    bed.run();
-    bed.disk.isLogStuck = true;
+    fixture.run();
+    fixture.disk.isLogStuck = true;
     slow.create(2, '/a');
     for (let xid = 3; xid <= 20; xid++) slow.getData(xid, '/big');
-    bed.run();
+    fixture.run();
     slow.stopReading();
-    bed.disk.isLogStuck = false;
-    bed.run();
+    fixture.disk.isLogStuck = false;
+    fixture.run();
     assert.ok(slow.connection.queue.length > 2, 'its reads wait for it');
     for (let xid = 1; xid <= 5; xid++) client.create(xid, `/b${xid}`);
-    bed.run();
+    fixture.run();
     assert.deepEqual(
       codes(client),
       [1, 2, 3, 4, 5].map((xid) => `${xid} OK`),
@@ -132,99 +132,99 @@ describe('request_throttle_max_requests', () => {
   });
 
   it('drops the requests of a closed connection', () => {
-    const bed = bedWith({ requestsMax: 1 });
-    const client = bed.client();
-    const gone = bed.client();
-    bed.disk.isLogStuck = true;
+    const fixture = bedWith({ requestsMax: 1 });
+    const client = fixture.client();
+    const gone = fixture.client();
+    fixture.disk.isLogStuck = true;
     client.create(1, '/a');
-    bed.run();
+    fixture.run();
     gone.create(1, '/b');
     gone.getData(2, '/b');
-    bed.run();
+    fixture.run();
     gone.hangUp();
-    bed.disk.isLogStuck = false;
-    bed.run();
-    assert.equal(bed.server.state.database.tree.nodes.find('/b'), 0);
-    assert.equal(bed.server.stats.staleRequestsDropped, 2);
-    assert.equal(bed.server.stats.outstandingRequests, 0);
+    fixture.disk.isLogStuck = false;
+    fixture.run();
+    assert.equal(fixture.server.state.database.tree.nodes.find('/b'), 0);
+    assert.equal(fixture.server.stats.staleRequestsDropped, 2);
+    assert.equal(fixture.server.stats.outstandingRequests, 0);
   });
 
   it('still executes requests of a closed connection if dropping stale ones is disabled', () => {
     for (const changes of [{ dropsStale: false }, { isStaleWhenClosed: false }]) {
-      const bed = bedWith({ requestsMax: 1, ...changes });
-      const client = bed.client();
-      const gone = bed.client();
-      bed.disk.isLogStuck = true;
+      const fixture = bedWith({ requestsMax: 1, ...changes });
+      const client = fixture.client();
+      const gone = fixture.client();
+      fixture.disk.isLogStuck = true;
       client.create(1, '/a');
-      bed.run();
+      fixture.run();
       gone.create(1, '/b');
       gone.getData(2, '/b');
-      bed.run();
+      fixture.run();
       gone.hangUp();
-      bed.disk.isLogStuck = false;
-      bed.run();
-      assert.notEqual(bed.server.state.database.tree.nodes.find('/b'), 0);
-      assert.equal(bed.server.stats.staleRequestsDropped, 0);
-      assert.equal(bed.server.stats.outstandingRequests, 0);
+      fixture.disk.isLogStuck = false;
+      fixture.run();
+      assert.notEqual(fixture.server.state.database.tree.nodes.find('/b'), 0);
+      assert.equal(fixture.server.stats.staleRequestsDropped, 0);
+      assert.equal(fixture.server.stats.outstandingRequests, 0);
     }
   });
 
   it('closes the connection of a request that is older than its session timeout', () => {
-    const bed = bedWith({ requestsMax: 1, isStaleWhenLate: true });
-    const client = bed.client(40_000);
-    const late = bed.client(4000);
-    bed.disk.isLogStuck = true;
+    const fixture = bedWith({ requestsMax: 1, isStaleWhenLate: true });
+    const client = fixture.client(40_000);
+    const late = fixture.client(4000);
+    fixture.disk.isLogStuck = true;
     client.create(1, '/a');
-    bed.run();
+    fixture.run();
     late.create(1, '/b');
-    bed.run();
-    bed.stall(4500);
-    bed.disk.isLogStuck = false;
-    bed.run();
+    fixture.run();
+    fixture.stall(4500);
+    fixture.disk.isLogStuck = false;
+    fixture.run();
     assert.equal(late.closed, 'cut');
-    assert.equal(bed.server.state.database.tree.nodes.find('/b'), 0);
+    assert.equal(fixture.server.state.database.tree.nodes.find('/b'), 0);
     assert.deepEqual(codes(client), ['1 OK']);
   });
 
   it('drops queued requests when the role ends', () => {
-    const bed = bedWith({ requestsMax: 1 });
-    const client = bed.client();
-    bed.disk.isLogStuck = true;
+    const fixture = bedWith({ requestsMax: 1 });
+    const client = fixture.client();
+    fixture.disk.isLogStuck = true;
     for (let xid = 1; xid <= 5; xid++) client.create(xid, `/a${xid}`);
-    bed.run();
-    bed.endRole();
-    bed.disk.isLogStuck = false;
-    bed.run();
-    bed.serve();
-    const next = bed.client();
+    fixture.run();
+    fixture.endRole();
+    fixture.disk.isLogStuck = false;
+    fixture.run();
+    fixture.serve();
+    const next = fixture.client();
     next.create(1, '/b');
-    bed.run();
+    fixture.run();
     assert.deepEqual(codes(next), ['1 OK']);
-    assert.equal(bed.server.stats.outstandingRequests, 0);
+    assert.equal(fixture.server.stats.outstandingRequests, 0);
   });
 });
 
 describe('globalOutstandingLimit', () => {
   it('is not reached by the reads of a client that does not read its replies', () => {
-    const bed = new ServerFixture({ globalOutstandingLimit: 10 });
-    const [slow, client] = [bed.client(), bed.client()];
+    const fixture = new ServerFixture({ globalOutstandingLimit: 10 });
+    const [slow, client] = [fixture.client(), fixture.client()];
     slow.create(1, '/big', new Uint8Array(512 * 1024));
-    bed.run();
-    bed.disk.isLogStuck = true;
+    fixture.run();
+    fixture.disk.isLogStuck = true;
     slow.create(2, '/a');
     for (let xid = 3; xid <= 40; xid++) slow.getData(xid, '/big');
-    bed.run();
+    fixture.run();
     slow.stopReading();
-    bed.disk.isLogStuck = false;
-    bed.run();
+    fixture.disk.isLogStuck = false;
+    fixture.run();
     assert.equal(slow.connection.queue.length > 5, true);
-    bed.disk.isLogStuck = true;
+    fixture.disk.isLogStuck = true;
     for (let xid = 1; xid <= 5; xid++) client.create(xid, `/b${xid}`);
-    bed.run();
+    fixture.run();
     assert.equal(client.connection.queue.length, 5, 'nobody else is held up');
     slow.startReading();
-    bed.disk.isLogStuck = false;
-    bed.pass(1000);
+    fixture.disk.isLogStuck = false;
+    fixture.pass(1000);
     assert.equal(client.replies().length, 5);
     assert.equal(slow.replies().length, 40);
   });
@@ -232,58 +232,58 @@ describe('globalOutstandingLimit', () => {
 
 describe('a client that is paused because too many requests are in progress', () => {
   it('is not treated as idle', () => {
-    const bed = new ServerFixture({ globalOutstandingLimit: 2 });
-    const client = bed.client(4000);
-    bed.disk.isLogStuck = true;
+    const fixture = new ServerFixture({ globalOutstandingLimit: 2 });
+    const client = fixture.client(4000);
+    fixture.disk.isLogStuck = true;
     for (let xid = 1; xid <= 9; xid++) client.create(xid, `/a${xid}`);
     for (let seconds = 0; seconds < 20; seconds++) {
-      bed.pass(1000);
+      fixture.pass(1000);
       // What was read at once is looked at little by little, and keeps the session.
       const { session } = client.connection;
-      if (session !== null) bed.clients.order?.touch(session, OpCode.create);
+      if (session !== null) fixture.clients.order?.touch(session, OpCode.create);
     }
     assert.equal(client.closed, '');
-    bed.disk.isLogStuck = false;
-    bed.pass(1000);
+    fixture.disk.isLogStuck = false;
+    fixture.pass(1000);
     assert.equal(client.replies().length, 9);
   });
 });
 
 describe('throttled_op_wait_time', () => {
   it('refuses a request that waited longer, in order and without executing it', () => {
-    const bed = bedWith({ requestsMax: 1, waitMsMax: 100 });
-    const client = bed.client();
-    bed.disk.isLogStuck = true;
+    const fixture = bedWith({ requestsMax: 1, waitMsMax: 100 });
+    const client = fixture.client();
+    fixture.disk.isLogStuck = true;
     client.create(1, '/a');
     client.create(2, '/b');
     client.getData(3, '/a');
     client.request(-2, OpCode.ping);
-    bed.run();
-    bed.pass(200);
+    fixture.run();
+    fixture.pass(200);
     client.create(4, '/c');
-    bed.run();
-    const zxid = bed.server.state.lastProcessedZxid;
-    bed.disk.isLogStuck = false;
-    bed.run();
+    fixture.run();
+    const zxid = fixture.server.state.lastProcessedZxid;
+    fixture.disk.isLogStuck = false;
+    fixture.run();
     assert.deepEqual(codes(client), ['1 OK', '2 THROTTLEDOP', '3 THROTTLEDOP', '-2 OK', '4 OK']);
-    assert.equal(bed.server.state.database.tree.nodes.find('/b'), 0);
-    assert.equal(bed.server.state.lastProcessedZxid, zxid + 2, 'a refusal is no transaction');
-    assert.equal(bed.server.stats.throttledOps, 2);
+    assert.equal(fixture.server.state.database.tree.nodes.find('/b'), 0);
+    assert.equal(fixture.server.state.lastProcessedZxid, zxid + 2, 'a refusal is no transaction');
+    assert.equal(fixture.server.stats.throttledOps, 2);
   });
 
   it('never refuses createSession or closeSession', () => {
-    const bed = bedWith({ requestsMax: 1, waitMsMax: 100 });
-    const client = bed.client();
-    bed.disk.isLogStuck = true;
+    const fixture = bedWith({ requestsMax: 1, waitMsMax: 100 });
+    const client = fixture.client();
+    fixture.disk.isLogStuck = true;
     client.create(1, '/a');
-    bed.run();
+    fixture.run();
     client.request(2, OpCode.closeSession);
-    const late = bed.connect();
+    const late = fixture.connect();
     late.greet({});
-    bed.run();
-    bed.pass(1000);
-    bed.disk.isLogStuck = false;
-    bed.run();
+    fixture.run();
+    fixture.pass(1000);
+    fixture.disk.isLogStuck = false;
+    fixture.run();
     assert.deepEqual(codes(client), ['1 OK', '2 OK']);
     assert.equal(late.connection.state, 'open');
   });
@@ -293,50 +293,50 @@ describe('large requests', () => {
   const LIMITS = { largeRequestBytes: 1000, largeRequestBytesMax: 5000 };
 
   it('close the connection whose request exceeds the shared limit', () => {
-    const bed = bedWith(LIMITS);
-    const [first, second, third] = [bed.client(), bed.client(), bed.client()];
-    bed.disk.isLogStuck = true;
+    const fixture = bedWith(LIMITS);
+    const [first, second, third] = [fixture.client(), fixture.client(), fixture.client()];
+    fixture.disk.isLogStuck = true;
     first.create(1, '/a', new Uint8Array(3000));
-    bed.run();
+    fixture.run();
     second.create(1, '/b', new Uint8Array(3000));
     third.create(1, '/c', new Uint8Array(900));
-    bed.run();
+    fixture.run();
     assert.equal(second.closed, 'cut');
-    assert.equal(bed.server.stats.largeRequestsRejected, 1);
-    bed.disk.isLogStuck = false;
-    bed.run();
+    assert.equal(fixture.server.stats.largeRequestsRejected, 1);
+    fixture.disk.isLogStuck = false;
+    fixture.run();
     assert.deepEqual(codes(first), ['1 OK']);
     assert.deepEqual(codes(third), ['1 OK'], 'a small one is nothing to it');
     first.create(2, '/d', new Uint8Array(4500));
-    bed.run();
+    fixture.run();
     assert.deepEqual(codes(first), ['2 OK'], 'what was answered counts no more');
   });
 
   it('are refused before they are fully received', () => {
-    const bed = bedWith(LIMITS);
-    const client = bed.client();
+    const fixture = bedWith(LIMITS);
+    const client = fixture.client();
     const bytes = multiOf(1, 8000);
     client.sendRaw(bytes.subarray(0, 4000));
-    bed.run();
+    fixture.run();
     assert.equal(client.closed, '');
     client.sendRaw(bytes.subarray(4000, 6000));
-    bed.run();
+    fixture.run();
     assert.equal(client.closed, 'cut');
   });
 
   it('no longer count after their connection closes', () => {
-    const bed = bedWith(LIMITS);
-    const client = bed.client();
-    bed.disk.isLogStuck = true;
+    const fixture = bedWith(LIMITS);
+    const client = fixture.client();
+    fixture.disk.isLogStuck = true;
     client.create(1, '/a', new Uint8Array(4500));
-    bed.run();
+    fixture.run();
     client.hangUp();
-    const next = bed.client.bind(bed);
-    bed.disk.isLogStuck = false;
-    bed.run();
+    const next = fixture.client.bind(fixture);
+    fixture.disk.isLogStuck = false;
+    fixture.run();
     const other = next();
     other.create(1, '/b', new Uint8Array(4500));
-    bed.run();
+    fixture.run();
     assert.deepEqual(codes(other), ['1 OK']);
   });
 });
@@ -346,53 +346,53 @@ describe('the input memory of one connection', () => {
   const CHUNK = 65_536;
 
   /** Sends it as a socket would, and keeps the most that the server held. */
-  function feed(bed: ServerFixture, client: FixtureClient, bytes: Uint8Array): number {
+  function feed(fixture: ServerFixture, client: FixtureClient, bytes: Uint8Array): number {
     let most = 0;
     for (let at = 0; at < bytes.length && client.closed === ''; at += CHUNK) {
       client.sendRaw(bytes.subarray(at, at + CHUNK));
-      bed.run();
+      fixture.run();
       most = Math.max(most, inputBytes(client));
     }
     return most;
   }
 
   it('is bounded for many connections together, and all are served in turn', () => {
-    const bed = new ServerFixture({ juteMaxBufferBytes: JUTE_MAX_BUFFER });
+    const fixture = new ServerFixture({ juteMaxBufferBytes: JUTE_MAX_BUFFER });
     const sample = { limitBytes: 32 << 20, source: '', residentBytes: 0, allocatedBytes: 0 };
-    bed.server.headroom.memory.onSample(sample);
-    const clients = Array.from({ length: 40 }, () => bed.client());
-    bed.pass(200);
-    bed.disk.isLogStuck = true;
+    fixture.server.headroom.memory.onSample(sample);
+    const clients = Array.from({ length: 40 }, () => fixture.client());
+    fixture.pass(200);
+    fixture.disk.isLogStuck = true;
     const bytes = multiOf(1, 290_000);
     for (let at = 0; at < bytes.length; at += CHUNK) {
       for (const client of clients) client.sendRaw(bytes.subarray(at, at + CHUNK));
-      bed.run();
+      fixture.run();
     }
     const total = clients.reduce((sum, client) => sum + inputBytes(client), 0);
-    const bound = bed.server.headroom.memory.bufferBytesMax + clients.length * CHUNK;
+    const bound = fixture.server.headroom.memory.bufferBytesMax + clients.length * CHUNK;
     assert.ok(total <= bound && bound < clients.length * bytes.length, `${total} of ${bound}`);
-    bed.disk.isLogStuck = false;
-    bed.pass(200);
+    fixture.disk.isLogStuck = false;
+    fixture.pass(200);
     assert.ok(clients.every((client) => client.replies().length === 1));
   });
 
   it('is at most twice jute.maxbuffer, however much input is waiting', () => {
     for (const dataBytes of [10, 5000, 90_000, 299_000]) {
-      const bed = new ServerFixture({
+      const fixture = new ServerFixture({
         juteMaxBufferBytes: JUTE_MAX_BUFFER,
         globalOutstandingLimit: 1_000_000,
       });
-      const client = bed.client();
-      bed.disk.isLogStuck = true;
+      const client = fixture.client();
+      fixture.disk.isLogStuck = true;
       const count = Math.ceil(3_000_000 / (dataBytes + 100));
       const parts = Array.from({ length: count }, (_, index) => multiOf(index + 1, dataBytes));
-      const most = feed(bed, client, Uint8Array.from(Buffer.concat(parts)));
+      const most = feed(fixture, client, Uint8Array.from(Buffer.concat(parts)));
       assert.ok(most <= 2 * JUTE_MAX_BUFFER, `${most} bytes with data of ${dataBytes}`);
       assert.ok(most > JUTE_MAX_BUFFER / 2, `${most} bytes: nothing was queued`);
-      bed.disk.isLogStuck = false;
+      fixture.disk.isLogStuck = false;
       let answered = 0;
       for (let round = 0; round < 1000 && answered < count; round++) {
-        bed.run();
+        fixture.run();
         answered += client.replies().length;
       }
       assert.equal(answered, count, 'and everything is answered');
@@ -401,12 +401,12 @@ describe('the input memory of one connection', () => {
   });
 
   it('accepts a frame of the maximum size, but no larger one', () => {
-    const bed = new ServerFixture({ juteMaxBufferBytes: JUTE_MAX_BUFFER });
-    const [client, other] = [bed.client(), bed.client()];
+    const fixture = new ServerFixture({ juteMaxBufferBytes: JUTE_MAX_BUFFER });
+    const [client, other] = [fixture.client(), fixture.client()];
     const overhead = multiOf(1, 0).length - 4;
-    feed(bed, client, multiOf(1, JUTE_MAX_BUFFER - overhead));
+    feed(fixture, client, multiOf(1, JUTE_MAX_BUFFER - overhead));
     assert.deepEqual(codes(client), ['1 OK']);
-    feed(bed, other, multiOf(2, JUTE_MAX_BUFFER - overhead + 1));
+    feed(fixture, other, multiOf(2, JUTE_MAX_BUFFER - overhead + 1));
     assert.equal(other.closed, 'cut');
   });
 });

@@ -16,78 +16,82 @@ import { ReportFixture } from '../report-fixture.test-kit.ts';
 const KEEPER = { keeper: { availabilityZone: '' } };
 
 function audited(changes: Partial<PeerConfig> = {}) {
-  const bed = new ReportFixture({ auditEnabled: true, ...changes });
-  const client = bed.client();
+  const fixture = new ReportFixture({ auditEnabled: true, ...changes });
+  const client = fixture.client();
   /** The fields from `operation` on, with spaces between them. */
-  const changed = () => bed.takeAudit().map((line) => line.split('\t').slice(3).join(' '));
-  return { bed, client, changed, session: client.connection.session?.name };
+  const changed = () => fixture.takeAudit().map((line) => line.split('\t').slice(3).join(' '));
+  return { fixture, client, changed, session: client.connection.session?.name };
 }
 
 test('an ordinary value is written as it is, also a path of several kilobytes', () => {
-  const { bed, client, session } = audited();
+  const { fixture, client, session } = audited();
   const path = `/a b=c\\d,"é${'x'.repeat(10_000)}`;
-  bed.authenticate(client, 'digest', 'bob:secret');
-  bed.ask(client, OpCode.create, createBody(path));
-  assert.deepEqual(bed.takeAudit(), [
+  fixture.authenticate(client, 'digest', 'bob:secret');
+  fixture.ask(client, OpCode.create, createBody(path));
+  assert.deepEqual(fixture.takeAudit(), [
     `session=${session}\tuser=10.0.0.1,bob\tip=10.0.0.1\toperation=create\tznode=${path}\t` +
       'znode_type=persistent\tresult=success',
   ]);
 });
 
 test('CVE-2026-84439: user names, ACL ids and paths forge no audit field or line', () => {
-  const { bed, client, session } = audited();
+  const { fixture, client, session } = audited();
   const text = 'x\tip=1\r\n\v\x1b\x85\u2028';
   const shown = String.raw`x\tip=1\r\n\u000b\u001b\u0085\u2028`;
-  bed.authenticate(client, 'digest', `${text}:secret`);
-  bed.ask(client, OpCode.setACL, setAclBody(`/${text}`, [{ perms: 1, scheme: text, id: text }]));
-  assert.deepEqual(bed.takeAudit(), [
+  fixture.authenticate(client, 'digest', `${text}:secret`);
+  fixture.ask(
+    client,
+    OpCode.setACL,
+    setAclBody(`/${text}`, [{ perms: 1, scheme: text, id: text }]),
+  );
+  assert.deepEqual(fixture.takeAudit(), [
     `session=${session}\tuser=10.0.0.1,${shown}\tip=10.0.0.1\toperation=setAcl\tznode=/${shown}\t` +
       `acl=${shown}:${shown}:r\tresult=failure`,
   ]);
 });
 
 test('an over-long value is truncated visibly, and the fields after it remain', () => {
-  const { bed, client, changed } = audited();
-  bed.ask(client, OpCode.setData, setDataBody(`/${'x'.repeat(1_000_000)}`, ''));
+  const { fixture, client, changed } = audited();
+  fixture.ask(client, OpCode.setData, setDataBody(`/${'x'.repeat(1_000_000)}`, ''));
   const znode = `/${'x'.repeat(16_383)}...[truncated]`;
   assert.deepEqual(changed(), [`operation=setData znode=${znode} result=failure`]);
 });
 
 test('a long list of users is complete in the first line of a multi, then truncated', () => {
-  const { bed, client } = audited();
-  bed.authenticate(client, 'digest', `${'\x01'.repeat(16_000)}:secret`);
-  bed.authenticate(client, 'digest', 'bob:secret');
+  const { fixture, client } = audited();
+  fixture.authenticate(client, 'digest', `${'\x01'.repeat(16_000)}:secret`);
+  fixture.authenticate(client, 'digest', 'bob:secret');
   const op: MultiOp = { type: OpCode.setData, request: { path: '/', data: null, version: -1 } };
-  bed.ask(client, OpCode.multi, multiBody([op, op, op]));
-  const [first = '', ...rest] = bed.takeAudit();
+  fixture.ask(client, OpCode.multi, multiBody([op, op, op]));
+  const [first = '', ...rest] = fixture.takeAudit();
   assert.match(first, /,bob\tip=/);
   assert.equal(rest.length, 2);
   for (const line of rest) assert.match(line, /\tuser=[^\t]{512}\.\.\.\[truncated\]\tip=/);
 });
 
 test('a write is audited although its client disconnects before the reply', () => {
-  const { bed, client, changed } = audited();
+  const { fixture, client, changed } = audited();
   client.create(1, '/a');
-  bed.turn();
+  fixture.turn();
   client.hangUp();
-  bed.run();
+  fixture.run();
   assert.deepEqual(client.xids(), []);
   assert.deepEqual(changed(), ['operation=create znode=/a znode_type=persistent result=success']);
 });
 
 test("Keeper's writes are audited as the changes that they make", () => {
-  const { bed, client, changed } = audited(KEEPER);
+  const { fixture, client, changed } = audited(KEEPER);
   const create = { data: null, acl: OPEN_ACL_UNSAFE };
-  bed.ask(client, OpCode.createIfNotExists, createBody('/a'));
-  bed.ask(client, OpCode.createIfNotExists, createBody('/a'));
+  fixture.ask(client, OpCode.createIfNotExists, createBody('/a'));
+  fixture.ask(client, OpCode.createIfNotExists, createBody('/a'));
   const ops: MultiOp[] = [
     { type: OpCode.createIfNotExists, request: { ...create, path: '/a', flags: 0 } },
     { type: OpCode.create, request: { ...create, path: '/a/b', flags: 1 } },
   ];
-  bed.ask(client, OpCode.multi, multiBody(ops));
-  bed.ask(client, OpCode.removeRecursive, removeBody('/a', 1));
-  bed.ask(client, OpCode.removeRecursive, removeBody('/a'));
-  bed.ask(client, OpCode.multi, multiBody(ops.slice(1)));
+  fixture.ask(client, OpCode.multi, multiBody(ops));
+  fixture.ask(client, OpCode.removeRecursive, removeBody('/a', 1));
+  fixture.ask(client, OpCode.removeRecursive, removeBody('/a'));
+  fixture.ask(client, OpCode.multi, multiBody(ops.slice(1)));
   assert.deepEqual(changed(), [
     'operation=create znode=/a znode_type=persistent result=success',
     'operation=create znode=/a/b znode_type=ephemeral result=success',
@@ -99,8 +103,8 @@ test("Keeper's writes are audited as the changes that they make", () => {
 });
 
 test('each create of a multi has its own znode type, whatever precedes it', () => {
-  const { bed, client, changed } = audited(KEEPER);
-  for (const path of ['/a', '/a/b']) bed.ask(client, OpCode.create, createBody(path));
+  const { fixture, client, changed } = audited(KEEPER);
+  for (const path of ['/a', '/a/b']) fixture.ask(client, OpCode.create, createBody(path));
   changed();
   const request = { data: null, acl: OPEN_ACL_UNSAFE, path: '/a' };
   const remove: MultiOp = {
@@ -115,7 +119,7 @@ test('each create of a multi has its own znode type, whatever precedes it', () =
     { type: OpCode.createIfNotExists, request: { ...request, flags: 1 } },
     { type: OpCode.create, request: { ...request, path: '/c', flags: 0 } },
   ];
-  bed.ask(client, OpCode.multi, multiBody(ops));
+  fixture.ask(client, OpCode.multi, multiBody(ops));
   assert.deepEqual(changed(), [
     'operation=delete znode=/a/b result=success',
     'operation=delete znode=/a result=success',
@@ -125,8 +129,8 @@ test('each create of a multi has its own znode type, whatever precedes it', () =
 });
 
 test('writes in flight at the end of a role are logged once, with an unknown result', () => {
-  const { bed, client, changed } = audited();
-  bed.ask(client, OpCode.create, createBody('/done'));
+  const { fixture, client, changed } = audited();
+  fixture.ask(client, OpCode.create, createBody('/done'));
   changed();
   const request = { path: '/m', data: null, acl: OPEN_ACL_UNSAFE, flags: 1 };
   const ops: MultiOp[] = [
@@ -137,8 +141,8 @@ test('writes in flight at the end of a role are logged once, with an unknown res
   client.request(2, OpCode.setData, setDataBody('/done', 'x'));
   client.request(3, OpCode.multi, multiBody(ops));
   while (client.deliver());
-  bed.endRole();
-  bed.run();
+  fixture.endRole();
+  fixture.run();
   assert.deepEqual(changed(), [
     'operation=setData znode=/done result=invoked',
     'operation=create znode=/m znode_type=ephemeral result=invoked',

@@ -42,16 +42,21 @@ function bedWith(changes: Partial<AuthenticationConfig> = {}): ServerFixture {
   return new ServerFixture({ authentication: { ...SASL, ...changes } });
 }
 
-function one(bed: ServerFixture, client: FixtureClient): Reply {
-  bed.run();
+function one(fixture: ServerFixture, client: FixtureClient): Reply {
+  fixture.run();
   const replies = client.replies();
   assert.equal(replies.length, 1);
   return replies[0] as Reply;
 }
 
-function sendToken(bed: ServerFixture, client: FixtureClient, xid: number, token: string): Reply {
+function sendToken(
+  fixture: ServerFixture,
+  client: FixtureClient,
+  xid: number,
+  token: string,
+): Reply {
   client.request(xid, OpCode.sasl, (w) => w.bytes(utf8Encode(token)));
-  return one(bed, client);
+  return one(fixture, client);
 }
 
 function tokenOf({ body }: Reply): string {
@@ -79,9 +84,14 @@ function responseTo(challenge: string, userName: string, password: string): stri
   );
 }
 
-function logIn(bed: ServerFixture, client: FixtureClient, user: string, password: string): Reply {
-  const challenge = tokenOf(sendToken(bed, client, 1, ''));
-  return sendToken(bed, client, 2, responseTo(challenge, user, password));
+function logIn(
+  fixture: ServerFixture,
+  client: FixtureClient,
+  user: string,
+  password: string,
+): Reply {
+  const challenge = tokenOf(sendToken(fixture, client, 1, ''));
+  return sendToken(fixture, client, 2, responseTo(challenge, user, password));
 }
 
 function identitiesOf(client: FixtureClient): string[] {
@@ -96,8 +106,8 @@ describe('an unauthenticated connection', () => {
   it('trap 11: is identified in ACLs by its IPv4 or uncompressed IPv6 address', () => {
     const addresses = ['10.0.0.1', '0:0:0:0:0:0:0:1'];
     for (const id of addresses) {
-      const bed = new ServerFixture();
-      const clients = addresses.map((host) => bed.connect(host, 4000));
+      const fixture = new ServerFixture();
+      const clients = addresses.map((host) => fixture.connect(host, 4000));
       for (const client of clients) client.handshake();
       clients[0]?.request(
         1,
@@ -105,10 +115,10 @@ describe('an unauthenticated connection', () => {
         createBody('/a', { acl: [{ perms: 31, scheme: 'ip', id }] }),
       );
       const codes = clients.map((client) => {
-        bed.run();
+        fixture.run();
         client.replies();
         client.getData(2, '/a');
-        return one(bed, client).err;
+        return one(fixture, client).err;
       });
       assert.deepEqual(
         codes,
@@ -122,52 +132,52 @@ describe('an unauthenticated connection', () => {
 
 describe('the SASL exchange', () => {
   it('adds the identity that it proves, and echoes xids with zxid 0', () => {
-    const bed = bedWith();
-    const client = bed.client();
-    const first = sendToken(bed, client, 7, '');
+    const fixture = bedWith();
+    const client = fixture.client();
+    const first = sendToken(fixture, client, 7, '');
     assert.deepEqual([first.xid, first.zxid, first.err], [7, 0, 'OK']);
     assert.match(
       tokenOf(first),
       /^realm="zk-sasl-md5",nonce="[^"]+",charset=utf-8,algorithm=md5-sess$/,
     );
-    const second = sendToken(bed, client, 8, responseTo(tokenOf(first), 'bob', 'bobsecret'));
+    const second = sendToken(fixture, client, 8, responseTo(tokenOf(first), 'bob', 'bobsecret'));
     assert.deepEqual([second.xid, second.zxid, second.err], [8, 0, 'OK']);
     assert.match(tokenOf(second), /^rspauth=[0-9a-f]{32}$/);
     assert.deepEqual(identitiesOf(client), ['ip 10.0.0.1', 'sasl bob']);
   });
 
   it('makes configured users super', () => {
-    const bed = bedWith();
-    const client = bed.client();
-    logIn(bed, client, 'root', 'rootsecret');
+    const fixture = bedWith();
+    const client = fixture.client();
+    logIn(fixture, client, 'root', 'rootsecret');
     assert.deepEqual(identitiesOf(client), ['ip 10.0.0.1', 'sasl root', 'super ']);
   });
 
   it('expands ACLs of scheme auth to the authenticated identity', () => {
-    const bed = bedWith();
-    const client = bed.client();
-    logIn(bed, client, 'bob', 'bobsecret');
+    const fixture = bedWith();
+    const client = fixture.client();
+    logIn(fixture, client, 'bob', 'bobsecret');
     client.request(3, OpCode.create, (w: JuteWriter) => {
       w.string('/own');
       w.bytes(new Uint8Array(0));
       writeAclVector(w, [{ perms: 31, scheme: 'auth', id: '' }]);
       w.int(0);
     });
-    assert.equal(one(bed, client).err, 'OK');
-    const stranger = bed.client();
+    assert.equal(one(fixture, client).err, 'OK');
+    const stranger = fixture.client();
     stranger.getData(1, '/own');
-    assert.equal(one(bed, stranger).err, 'NOAUTH');
+    assert.equal(one(fixture, stranger).err, 'NOAUTH');
     client.getData(4, '/own');
-    assert.equal(one(bed, client).err, 'OK');
+    assert.equal(one(fixture, client).err, 'OK');
   });
 
   it('is answered in request order', () => {
-    const bed = bedWith();
-    const client = bed.client();
+    const fixture = bedWith();
+    const client = fixture.client();
     client.create(1, '/a');
     client.request(2, OpCode.sasl, (w) => w.bytes(new Uint8Array(0)));
     client.getData(3, '/a');
-    bed.run();
+    fixture.run();
     const replies = client.replies();
     assert.deepEqual(
       replies.map(({ xid }) => xid),
@@ -177,19 +187,19 @@ describe('the SASL exchange', () => {
   });
 
   it('returns no token if SASL is disabled, and keeps the connection', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
-    const reply = sendToken(bed, client, 1, '');
+    const fixture = new ServerFixture();
+    const client = fixture.client();
+    const reply = sendToken(fixture, client, 1, '');
     assert.deepEqual([reply.err, reply.zxid, hex(reply)], ['OK', 0, NULL_TOKEN]);
     assert.equal(client.closed, '');
   });
 
   it('closes the connection if the request cannot be decoded', () => {
     for (const body of [new Uint8Array(2), new Uint8Array(4).fill(0xff)]) {
-      const bed = bedWith();
-      const client = bed.client();
+      const fixture = bedWith();
+      const client = fixture.client();
       client.request(1, OpCode.sasl, (w) => w.raw(body, 0, body.length));
-      bed.run();
+      fixture.run();
       assert.equal(client.frames().length, 0);
       assert.equal(client.closed, 'cut');
     }
@@ -221,32 +231,32 @@ describe('a SASL exchange that fails', () => {
   ];
   for (const [name, changes, err, closes] of rows) {
     it(name, () => {
-      const bed = bedWith(changes);
-      const client = bed.client();
-      const reply = logIn(bed, client, 'bob', 'wrong');
+      const fixture = bedWith(changes);
+      const client = fixture.client();
+      const reply = logIn(fixture, client, 'bob', 'wrong');
       // Apache sends a body here, whatever the error.
       assert.deepEqual([reply.xid, reply.zxid, reply.err, hex(reply)], [2, 0, err, NULL_TOKEN]);
       assert.equal(client.closed, closes ? 'gently' : '');
       assert.deepEqual(identitiesOf(client), ['ip 10.0.0.1']);
-      assert.equal(bed.server.stats.authFailedCount, 1);
+      assert.equal(fixture.server.stats.authFailedCount, 1);
     });
   }
 
   it('stays failed on its connection, which may continue without SASL', () => {
-    const bed = bedWith({ allowSaslFailedClients: true });
-    const client = bed.client();
-    logIn(bed, client, 'bob', 'wrong');
-    const again = sendToken(bed, client, 3, '');
+    const fixture = bedWith({ allowSaslFailedClients: true });
+    const client = fixture.client();
+    logIn(fixture, client, 'bob', 'wrong');
+    const again = sendToken(fixture, client, 3, '');
     assert.deepEqual([again.err, hex(again)], ['OK', NULL_TOKEN]);
     client.getData(4, '/');
-    assert.equal(one(bed, client).err, 'OK');
+    assert.equal(one(fixture, client).err, 'OK');
   });
 
   it('also results from an extra token after the last one, and removes no identity', () => {
-    const bed = bedWith({ allowSaslFailedClients: true });
-    const client = bed.client();
-    logIn(bed, client, 'bob', 'bobsecret');
-    assert.equal(hex(sendToken(bed, client, 3, '')), NULL_TOKEN);
+    const fixture = bedWith({ allowSaslFailedClients: true });
+    const client = fixture.client();
+    logIn(fixture, client, 'bob', 'bobsecret');
+    assert.equal(hex(sendToken(fixture, client, 3, '')), NULL_TOKEN);
     assert.deepEqual(identitiesOf(client), ['ip 10.0.0.1', 'sasl bob']);
     const strict = bedWith();
     const other = strict.client();
@@ -266,10 +276,10 @@ describe('enforcement', () => {
   ];
   for (const [name, opcode] of asked) {
     it(`answers ${name} with -124, echoing its xid, and closes`, () => {
-      const bed = bedWith({ requiredSchemes: ['sasl'] });
-      const client = bed.client();
+      const fixture = bedWith({ requiredSchemes: ['sasl'] });
+      const client = fixture.client();
       client.request(-2, opcode);
-      const reply = one(bed, client);
+      const reply = one(fixture, client);
       assert.deepEqual(
         [reply.xid, reply.zxid, reply.err, reply.body.length],
         [-2, 0, 'SESSIONCLOSEDREQUIRESASLAUTH', 0],
@@ -287,39 +297,39 @@ describe('enforcement', () => {
       [['ip'], 'ip', 'OK'],
     ];
     for (const [requiredSchemes, scheme, err] of rows) {
-      const bed = bedWith({ requiredSchemes });
-      const client = bed.client();
+      const fixture = bedWith({ requiredSchemes });
+      const client = fixture.client();
       client.request(-4, OpCode.auth, (w) => {
         w.int(0);
         w.string(scheme);
         w.bytes(utf8Encode('bob:bob'));
       });
-      assert.equal(one(bed, client).err, 'OK');
+      assert.equal(one(fixture, client).err, 'OK');
       client.getData(1, '/');
-      assert.equal(one(bed, client).err, err, `${scheme} where ${requiredSchemes} is required`);
+      assert.equal(one(fixture, client).err, err, `${scheme} where ${requiredSchemes} is required`);
     }
   });
 
   it('admits a client that logs in with SASL', () => {
-    const bed = bedWith({ requiredSchemes: ['sasl'] });
-    const client = bed.client();
-    assert.equal(logIn(bed, client, 'bob', 'bobsecret').err, 'OK');
+    const fixture = bedWith({ requiredSchemes: ['sasl'] });
+    const client = fixture.client();
+    assert.equal(logIn(fixture, client, 'bob', 'bobsecret').err, 'OK');
     client.getData(3, '/');
-    assert.equal(one(bed, client).err, 'OK');
+    assert.equal(one(fixture, client).err, 'OK');
   });
 
   it('admits a certificate from the first request on', () => {
-    const bed = bedWith({ requiredSchemes: ['x509'] });
+    const fixture = bedWith({ requiredSchemes: ['x509'] });
     const proven: Id[] = [{ scheme: 'x509', id: 'CN=a' }];
     for (const [identities, err] of [
       [proven, 'OK'],
       [[], 'SESSIONCLOSEDREQUIRESASLAUTH'],
       [null, 'SESSIONCLOSEDREQUIRESASLAUTH'],
     ] as const) {
-      const client = bed.connect('10.0.0.9', 4000, identities);
+      const client = fixture.connect('10.0.0.9', 4000, identities);
       client.handshake();
       client.getData(1, '/');
-      assert.equal(one(bed, client).err, err);
+      assert.equal(one(fixture, client).err, err);
       client.hangUp();
     }
   });
@@ -328,12 +338,12 @@ describe('enforcement', () => {
 describe('a connection over TLS', () => {
   it('has the identity of its certificate before any request, including super', () => {
     const schemes = { ...NO_SCHEMES, x509: true, x509SuperUser: 'CN=admin' };
-    const bed = bedWith({ schemes });
-    const admin = bed.connect('10.0.0.9', 4000, [{ scheme: 'x509', id: 'CN=admin' }]);
+    const fixture = bedWith({ schemes });
+    const admin = fixture.connect('10.0.0.9', 4000, [{ scheme: 'x509', id: 'CN=admin' }]);
     assert.deepEqual(identitiesOf(admin), ['ip 10.0.0.9', 'super CN=admin', 'x509 CN=admin']);
-    const plain = bed.connect('10.0.0.9', 4001, [{ scheme: 'x509', id: 'CN=a' }]);
+    const plain = fixture.connect('10.0.0.9', 4001, [{ scheme: 'x509', id: 'CN=a' }]);
     assert.deepEqual(identitiesOf(plain), ['ip 10.0.0.9', 'x509 CN=a']);
-    assert.equal(bed.server.stats.tlsConnectionCount, 2);
+    assert.equal(fixture.server.stats.tlsConnectionCount, 2);
   });
 
   it('passes auth with scheme x509 when it has a certificate', () => {
@@ -343,15 +353,15 @@ describe('a connection over TLS', () => {
       [null, ErrorCode.AUTHFAILED],
     ];
     for (const [proven, code] of rows) {
-      const bed = bedWith();
-      const client = bed.connect('10.0.0.9', 4000, proven);
+      const fixture = bedWith();
+      const client = fixture.connect('10.0.0.9', 4000, proven);
       client.handshake();
       client.request(-4, OpCode.auth, (w) => {
         w.int(0);
         w.string('x509');
         w.bytes(new Uint8Array(0));
       });
-      assert.equal(one(bed, client).err, code === ErrorCode.OK ? 'OK' : 'AUTHFAILED');
+      assert.equal(one(fixture, client).err, code === ErrorCode.OK ? 'OK' : 'AUTHFAILED');
       assert.equal(client.closed, code === ErrorCode.OK ? '' : 'gently');
     }
   });
@@ -359,16 +369,16 @@ describe('a connection over TLS', () => {
 
 describe('authentication logging', () => {
   it('shows no token and no password', () => {
-    const bed = bedWith();
+    const fixture = bedWith();
     const seen: string[] = [];
-    const { ready } = bed.server;
+    const { ready } = fixture.server;
     const { log } = ready;
     ready.log = (level, thread, source, message) => {
       seen.push(message);
       log.call(ready, level, thread, source, message);
     };
-    logIn(bed, bed.client(), 'bob', 'bobsecret');
-    logIn(bed, bed.client(), 'bob', 'planted-guess');
+    logIn(fixture, fixture.client(), 'bob', 'bobsecret');
+    logIn(fixture, fixture.client(), 'bob', 'planted-guess');
     const text = seen.join('\n');
     assert.match(text, /Authenticated \S+ as "bob" by SASL DIGEST-MD5/);
     assert.match(text, /Authentication failed for SASL DIGEST-MD5/);

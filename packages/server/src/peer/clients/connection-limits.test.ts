@@ -33,20 +33,20 @@ describe('a silent connection', () => {
   const HOST = '10.0.0.1';
   const OTHER = '10.0.0.2';
   /** What the port answers to a word of somebody new. */
-  const ask = (bed: ServerFixture): string => {
-    const client = bed.connect(HOST);
+  const ask = (fixture: ServerFixture): string => {
+    const client = fixture.connect(HOST);
     client.sendRaw(Buffer.from('ruok'));
-    bed.run();
+    fixture.run();
     return Buffer.from(client.raw()).toString();
   };
 
   for (const limits of [{ maxClientCnxns: 2 }, { maxClientCnxns: 0, maxCnxns: 2 }]) {
     it(`is evicted for a new one after a while, with ${JSON.stringify(limits)}`, () => {
-      const bed = new ServerFixture(limits);
-      const silent = [bed.connect(HOST), bed.connect(HOST)];
-      assert.equal(ask(bed), '');
-      bed.pass(2100);
-      assert.equal(ask(bed), 'imok');
+      const fixture = new ServerFixture(limits);
+      const silent = [fixture.connect(HOST), fixture.connect(HOST)];
+      assert.equal(ask(fixture), '');
+      fixture.pass(2100);
+      assert.equal(ask(fixture), 'imok');
       assert.deepEqual(
         silent.map(({ closed }) => closed),
         ['cut', ''],
@@ -55,22 +55,22 @@ describe('a silent connection', () => {
   }
 
   it('is not evicted if another address is the one over the limit', () => {
-    const bed = new ServerFixture({ maxClientCnxns: 1, maxCnxns: 2 });
-    const silent = bed.connect(OTHER);
-    const client = bed.client();
-    bed.pass(5000);
-    assert.equal(ask(bed), '');
+    const fixture = new ServerFixture({ maxClientCnxns: 1, maxCnxns: 2 });
+    const silent = fixture.connect(OTHER);
+    const client = fixture.client();
+    fixture.pass(5000);
+    assert.equal(ask(fixture), '');
     assert.deepEqual([silent.closed, client.closed], ['', '']);
   });
 });
 
 describe('a TLS port', () => {
   it('counts its connections separately from those of the plain port', () => {
-    const bed = new ServerFixture({ maxClientCnxns: 1, maxCnxns: 0 });
+    const fixture = new ServerFixture({ maxClientCnxns: 1, maxCnxns: 0 });
     const states = [null, null, [], []].map(
-      (proven, index) => bed.clients.onOpen('10.0.0.1', 1000 + index, proven).destroy,
+      (proven, index) => fixture.clients.onOpen('10.0.0.1', 1000 + index, proven).destroy,
     );
     assert.deepEqual(states, [false, true, false, true]);
-    assert.equal(bed.server.stats.connectionRejectedCount, 2);
+    assert.equal(fixture.server.stats.connectionRejectedCount, 2);
   });
 });

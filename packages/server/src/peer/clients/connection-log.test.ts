@@ -9,21 +9,21 @@ const FACTORY = 'NIOServerCxn.Factory:0.0.0.0/0.0.0.0:2181';
 /** What one connection that asks a word, and one with a session, leave in the log. */
 function logged(connectionLog: boolean): string[] {
   const clientAddress = { host: '0.0.0.0', port: 2181 };
-  const bed = new ServerFixture({ connectionLog, clientAddress });
+  const fixture = new ServerFixture({ connectionLog, clientAddress });
   const lines: string[] = [];
-  const { ready } = bed.server;
+  const { ready } = fixture.server;
   const listen = ready.log.bind(ready);
   ready.log = (level, thread, source, message) => {
     lines.push(`${level} [${thread}:${source}] ${message}`);
     listen(level, thread, source, message);
   };
-  const probe = bed.connect('127.0.0.1', 50_000);
+  const probe = fixture.connect('127.0.0.1', 50_000);
   probe.sendRaw(new TextEncoder().encode('ruok'));
-  bed.run();
-  const client = bed.connect('127.0.0.1', 50_001);
+  fixture.run();
+  const client = fixture.connect('127.0.0.1', 50_001);
   client.handshake({ timeoutMs: 4000 });
   client.hangUp();
-  bed.run();
+  fixture.run();
   return lines.filter((line) => /socket connection|Processing/.test(line));
 }
 

@@ -110,40 +110,40 @@ describe('connection_throttle_tokens', () => {
     });
 
   it('silently closes a connection that comes too soon, and counts it', () => {
-    const bed = throttled({ tokensMax: 3, fillMs: 100 });
-    const clients = Array.from({ length: 5 }, () => bed.connect());
+    const fixture = throttled({ tokensMax: 3, fillMs: 100 });
+    const clients = Array.from({ length: 5 }, () => fixture.connect());
     for (const client of clients) client.greet({});
-    bed.run();
+    fixture.run();
     assert.deepEqual(
       clients.map(({ closed }) => closed),
       ['', '', '', 'cut', 'cut'],
     );
     assert.equal(clients[4]?.raw().length, 0);
-    assert.equal(bed.server.stats.connectionRejectedCount, 2);
-    assert.equal(bed.server.stats.connectionRequestCount, 3);
-    assert.equal(bed.server.stats.connectionTokenDeficit.max, 3);
-    bed.pass(100);
-    assert.notEqual(bed.connect().handshake(), null);
+    assert.equal(fixture.server.stats.connectionRejectedCount, 2);
+    assert.equal(fixture.server.stats.connectionRequestCount, 3);
+    assert.equal(fixture.server.stats.connectionTokenDeficit.max, 3);
+    fixture.pass(100);
+    assert.notEqual(fixture.connect().handshake(), null);
   });
 
   it('also counts resumed sessions', () => {
-    const bed = throttled({ tokensMax: 2, fillMs: 1_000_000 });
-    const client = bed.connect();
+    const fixture = throttled({ tokensMax: 2, fillMs: 1_000_000 });
+    const client = fixture.connect();
     const session = client.handshake();
-    assert.deepEqual(bed.connect().handshake({ session }), session);
-    const third = bed.connect();
+    assert.deepEqual(fixture.connect().handshake({ session }), session);
+    const third = fixture.connect();
     assert.equal(third.handshake({ session }), null);
     assert.equal(third.closed, 'cut');
   });
 
   it('exposes the drop probability as a metric', () => {
-    const bed = throttled({ tokensMax: 1, fillMs: 1_000_000, freezeMs: 10, dropIncrease: 0.5 });
+    const fixture = throttled({ tokensMax: 1, fillMs: 1_000_000, freezeMs: 10, dropIncrease: 0.5 });
     const value = (): number | undefined =>
-      bed.view.metrics().find(({ name }) => name === 'connection_drop_probability')?.value;
-    bed.client();
+      fixture.view.metrics().find(({ name }) => name === 'connection_drop_probability')?.value;
+    fixture.client();
     assert.equal(value(), 0);
-    bed.pass(100);
-    bed.connect().handshake();
+    fixture.pass(100);
+    fixture.connect().handshake();
     assert.equal(value(), 0.5);
   });
 });

@@ -10,11 +10,11 @@ import { SHARE_WORK, TURN_WORK_MAX } from './fair-shares.ts';
 const LARGE = 300_000;
 
 function bedWith(sizes: Readonly<Record<string, number>>): ServerFixture {
-  const bed = new ServerFixture();
-  const client = bed.client();
+  const fixture = new ServerFixture();
+  const client = fixture.client();
   for (const [path, bytes] of Object.entries(sizes)) client.create(1, path, new Uint8Array(bytes));
-  bed.run();
-  return bed;
+  fixture.run();
+  return fixture;
 }
 
 /** Reads with the xids 1 to `count`, which reach the server in one read. */
@@ -35,16 +35,16 @@ const upTo = (count: number): number[] => Array.from({ length: count }, (_, n) =
 
 describe('fair shares', () => {
   it('serve a light client and one large read from ten flooding clients in each turn', () => {
-    const bed = bedWith({ '/large': LARGE, '/small': 10 });
-    const floods = upTo(10).map(() => bed.client());
-    const light = bed.client();
+    const fixture = bedWith({ '/large': LARGE, '/small': 10 });
+    const floods = upTo(10).map(() => fixture.client());
+    const light = fixture.client();
     for (const client of floods) pipeline(client, 4, '/large');
-    bed.turn();
+    fixture.turn();
     for (const client of floods) client.raw();
     const served: number[] = [];
     for (let xid = 1; xid <= 20; xid++) {
       light.getData(xid, '/small');
-      bed.turn();
+      fixture.turn();
       assert.deepEqual(light.xids(), [xid]);
       served.push(...floods.flatMap((client, index) => client.xids().map(() => index)));
       assert.equal(served.length, xid);
@@ -53,26 +53,26 @@ describe('fair shares', () => {
   });
 
   it('divide bytes, not requests, among clients that flood', () => {
-    const bed = bedWith({ '/large': 2 * LARGE, '/medium': LARGE / 10 });
-    const [large, medium] = [bed.client(), bed.client()];
+    const fixture = bedWith({ '/large': 2 * LARGE, '/medium': LARGE / 10 });
+    const [large, medium] = [fixture.client(), fixture.client()];
     pipeline(large, 100, '/large');
     pipeline(medium, 1000, '/medium');
-    for (let turn = 0; turn < 30; turn++) bed.turn();
+    for (let turn = 0; turn < 30; turn++) fixture.turn();
     const ratio = large.raw().length / medium.raw().length;
     assert.ok(ratio > 0.75 && ratio < 1.33, `ratio ${ratio}`);
   });
 
   it('spread the reads that waited for a write over turns, in order', () => {
-    const bed = bedWith({ '/large': LARGE });
-    const client = bed.client();
-    bed.disk.isLogStuck = true;
+    const fixture = bedWith({ '/large': LARGE });
+    const client = fixture.client();
+    fixture.disk.isLogStuck = true;
     client.create(0, '/a');
     pipeline(client, 8, '/large');
-    bed.run();
-    bed.disk.isLogStuck = false;
+    fixture.run();
+    fixture.disk.isLogStuck = false;
     const xids: number[] = [];
     for (let turn = 0; turn < 12; turn++) {
-      bed.turn();
+      fixture.turn();
       const now = client.xids();
       assert.ok(now.filter((xid) => xid > 0).length <= 2, now.join());
       xids.push(...now);
@@ -81,51 +81,51 @@ describe('fair shares', () => {
   });
 
   it('never let a deferred read see a later write of its client', () => {
-    const bed = bedWith({ '/large': LARGE });
-    const client = bed.client();
+    const fixture = bedWith({ '/large': LARGE });
+    const client = fixture.client();
     client.create(0, '/a');
     pipeline(client, 6, '/large');
     client.setData(7, '/large', new Uint8Array(1));
-    bed.run();
+    fixture.run();
     const sizes = client.replies().map(({ body }) => body.length > LARGE);
     assert.deepEqual(sizes, [false, true, true, true, true, true, true, false]);
   });
 
   it('limit a turn with many requests, except for pings and resumed sessions', () => {
-    const bed = bedWith({ '/large': 1_000_000 });
-    const crowd = upTo(24).map(() => bed.client());
-    const pinging = bed.client();
-    const session = bed.connect().handshake();
-    const returning = bed.connect();
+    const fixture = bedWith({ '/large': 1_000_000 });
+    const crowd = upTo(24).map(() => fixture.client());
+    const pinging = fixture.client();
+    const session = fixture.connect().handshake();
+    const returning = fixture.connect();
     for (const client of crowd) client.getData(1, '/large');
     pinging.request(Xid.PING, OpCode.ping);
     returning.greet({ session });
-    bed.turn();
+    fixture.turn();
     const answered = crowd.filter((client) => client.raw().length > 0).length;
     assert.ok(answered <= TURN_WORK_MAX / 1_000_000 + 2, `${answered} were answered`);
     assert.deepEqual(pinging.xids(), [Xid.PING]);
     assert.equal(returning.response()?.sessionLo, session?.sessionLo);
-    bed.run();
+    fixture.run();
     assert.equal(crowd.filter((client) => client.raw().length > 0).length, 24 - answered);
   });
 
   it('keep reading a light writer while another fills globalOutstandingLimit', () => {
-    const bed = new ServerFixture({ globalOutstandingLimit: 100 });
-    const [flood, light] = [bed.client(), bed.client()];
-    bed.disk.isLogStuck = true;
+    const fixture = new ServerFixture({ globalOutstandingLimit: 100 });
+    const [flood, light] = [fixture.client(), fixture.client()];
+    fixture.disk.isLogStuck = true;
     for (const client of [flood, light]) {
       for (const xid of upTo(200)) client.setData(xid, '/', new Uint8Array(1));
-      bed.run();
+      fixture.run();
     }
     assert.deepEqual([flood.connection.queue.length, light.connection.queue.length], [101, 25]);
-    bed.disk.isLogStuck = false;
-    bed.run();
+    fixture.disk.isLogStuck = false;
+    fixture.run();
     assert.deepEqual([flood.xids(), light.xids()], [upTo(200), upTo(200)]);
   });
 
   it('still run the deferred requests of a client that disconnects', () => {
-    const bed = bedWith({ '/large': SHARE_WORK, '/a': 0 });
-    const client = bed.client();
+    const fixture = bedWith({ '/large': SHARE_WORK, '/a': 0 });
+    const client = fixture.client();
     const w = new JuteWriter();
     for (const opcode of [OpCode.getData, OpCode.closeSession]) {
       w.int(19);
@@ -134,12 +134,12 @@ describe('fair shares', () => {
       w.string('/large');
       w.bool(false);
     }
-    const { sessions } = bed.server.state.database;
+    const { sessions } = fixture.server.state.database;
     const before = sessions.size;
-    bed.onClientBytes(client.connection.id, w.toBytes());
+    fixture.onClientBytes(client.connection.id, w.toBytes());
     assert.ok(client.connection.awaitsShare);
     client.hangUp();
-    bed.run();
+    fixture.run();
     assert.equal(sessions.size, before - 1);
   });
 });
@@ -150,14 +150,14 @@ describe('a raised jute.maxbuffer', () => {
     [4 << 20, ''],
   ] as const) {
     it(`of ${juteMaxBufferBytes} ${closed ? 'leaves' : 'raises'} the output limit`, () => {
-      const bed = new ServerFixture({ juteMaxBufferBytes, clientOutputBytesMax: 100_000 });
-      const client = bed.client();
+      const fixture = new ServerFixture({ juteMaxBufferBytes, clientOutputBytesMax: 100_000 });
+      const client = fixture.client();
       client.create(1, '/a', new Uint8Array(LARGE));
-      bed.run();
+      fixture.run();
       const logged: string[] = [];
-      bed.server.log = (_level, _source, message) => logged.push(message);
+      fixture.server.log = (_level, _source, message) => logged.push(message);
       client.getData(2, '/a');
-      bed.run();
+      fixture.run();
       assert.equal(client.closed, closed);
       assert.equal(/raise zabra\.clientOutputBytesMax/.test(logged.join()), closed === 'cut');
     });

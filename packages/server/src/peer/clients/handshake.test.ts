@@ -35,7 +35,7 @@ const CREATE = bytesFromHex(
 
 describe('a new session', () => {
   it('trap 8: gets the clamped timeout, which is the one that the server enforces', () => {
-    const bed = new ServerFixture();
+    const fixture = new ServerFixture();
     const rows: [asked: number, given: number][] = [
       [-1, 4000],
       [0, 4000],
@@ -45,7 +45,7 @@ describe('a new session', () => {
       [0x7fffffff, 40_000],
     ];
     for (const [timeoutMs, given] of rows) {
-      assert.equal(bed.connect().handshake({ timeoutMs })?.timeoutMs, given);
+      assert.equal(fixture.connect().handshake({ timeoutMs })?.timeoutMs, given);
     }
     const other = new ServerFixture();
     const silent = [3999, 12_345].map((timeoutMs) => other.client(timeoutMs));
@@ -65,8 +65,8 @@ describe('a new session', () => {
   });
 
   it('trap 9: has an exact negative id if the server id is high, and prints it unsigned', () => {
-    const bed = new ServerFixture({ sid: 254 });
-    const client = bed.connect();
+    const fixture = new ServerFixture({ sid: 254 });
+    const client = fixture.connect();
     const session = client.handshake();
     assert.ok(session !== null && session.sessionHi < 0);
     const { sessionHi, sessionLo } = session;
@@ -74,19 +74,19 @@ describe('a new session', () => {
     assert.ok(id > 0xfe00_0000_0000_0000n && BigInt(Number(id)) !== id, 'no double could hold it');
     client.create(1, '/e', null, 1);
     client.request(2, OpCode.exists, pathWatchBody('/e', true));
-    bed.run();
+    fixture.run();
     const [, reply] = client.replies();
     assert.equal(bytesToHex(reply?.body ?? new Uint8Array(0), 44, 52), id.toString(16));
     const name = `0x${id.toString(16)}`;
     assert.equal(client.connection.session?.name, name);
     for (const word of ['cons', 'dump', 'wchc']) {
-      const asker = bed.connect();
+      const asker = fixture.connect();
       asker.sendRaw(Buffer.from(word));
-      bed.run();
+      fixture.run();
       const said = Buffer.from(asker.raw()).toString();
       assert.ok(said.includes(name) && !said.includes('-'), `${word} says ${said}`);
     }
-    assert.deepEqual(bed.connect().handshake({ session }), session);
+    assert.deepEqual(fixture.connect().handshake({ session }), session);
   });
 
   it('trap 10: gets the password that Java derives from its id, on any server', () => {
@@ -98,9 +98,9 @@ describe('a new session', () => {
   });
 
   it('gets an id from this server and the matching password', () => {
-    const bed = new ServerFixture();
-    const first = bed.connect().handshake();
-    const second = bed.connect().handshake();
+    const fixture = new ServerFixture();
+    const first = fixture.connect().handshake();
+    const second = fixture.connect().handshake();
     assert.equal((first?.sessionHi ?? 0) >>> 24, 1);
     assert.equal(second?.sessionLo, (first?.sessionLo ?? 0) + 1);
     assert.equal(first?.password?.length, 16);
@@ -110,9 +110,9 @@ describe('a new session', () => {
   it('gets an id based on the wall clock, which a reboot does not reset', () => {
     for (const wallShiftMs of [0, 86_400_000]) {
       // The monotonic clock says the same in both.
-      const bed = new ServerFixture();
-      bed.wallShiftMs = wallShiftMs;
-      const session = bed.connect().handshake();
+      const fixture = new ServerFixture();
+      fixture.wallShiftMs = wallShiftMs;
+      const session = fixture.connect().handshake();
       assert.ok(session !== null);
       const { sessionHi, sessionLo } = session;
       const clock = (sessionHi & 0xffffff) * 2 ** 16 + (sessionLo >>> 16);
@@ -121,9 +121,9 @@ describe('a new session', () => {
   });
 
   it('accepts any password, including null', () => {
-    const bed = new ServerFixture();
+    const fixture = new ServerFixture();
     for (const password of [null, new Uint8Array(0), new Uint8Array(33).fill(1)]) {
-      assert.equal(bed.connect().handshake({ password })?.timeoutMs, 10_000);
+      assert.equal(fixture.connect().handshake({ password })?.timeoutMs, 10_000);
     }
   });
 
@@ -135,20 +135,20 @@ describe('a new session', () => {
       [OLD_CONNECT.length + 9],
     ];
     for (const cuts of ways) {
-      const bed = new ServerFixture();
-      const client = bed.connect();
-      bed.disk.isLogStuck = true;
+      const fixture = new ServerFixture();
+      const client = fixture.connect();
+      fixture.disk.isLogStuck = true;
       const bytes = Uint8Array.from([...OLD_CONNECT, ...CREATE, ...PING]);
       let from = 0;
       for (const to of [...cuts, bytes.length]) {
         client.sendRaw(bytes.subarray(from, to));
         from = to;
       }
-      bed.run();
+      fixture.run();
       assert.equal(client.raw().length, 0);
-      assert.equal(bed.server.state.database.tree.nodes.find('/a'), 0);
-      bed.disk.isLogStuck = false;
-      bed.run();
+      assert.equal(fixture.server.state.database.tree.nodes.find('/a'), 0);
+      fixture.disk.isLogStuck = false;
+      fixture.run();
       const [response, ...replies] = client.frames();
       assert.equal(response?.length, 36);
       const xids = replies.map((reply) => bytesToHex(reply, 0, 4));
@@ -164,8 +164,8 @@ describe('the readOnly byte of the response', () => {
       [false, 37],
       [true, 37],
     ];
-    const bed = new ServerFixture();
-    const session = bed.connect().handshake();
+    const fixture = new ServerFixture();
+    const session = fixture.connect().handshake();
     const greetings: readonly [name: string, greeting: Greeting, closed: string][] = [
       ['a new session', {}, ''],
       ['one that comes back', { session }, ''],
@@ -173,9 +173,9 @@ describe('the readOnly byte of the response', () => {
     ];
     for (const [name, greeting, closed] of greetings) {
       for (const [readOnly, bytes] of rows) {
-        const client = bed.connect();
+        const client = fixture.connect();
         client.greet({ ...greeting, readOnly });
-        bed.run();
+        fixture.run();
         const frame = client.frames()[0];
         assert.equal(frame?.length, bytes, `${name}, ${readOnly}`);
         if (bytes === 37) assert.equal(frame?.[36], 0, 'this server is never read-only');
@@ -185,12 +185,12 @@ describe('the readOnly byte of the response', () => {
   });
 
   it('trap 18: comes from the first byte after the record, and the rest is ignored', () => {
-    const bed = new ServerFixture();
-    const client = bed.connect();
+    const fixture = new ServerFixture();
+    const client = fixture.connect();
     const bytes = Uint8Array.from([...OLD_CONNECT, 0, 1, 1, 1, 1]);
     bytes[3] = (bytes[3] ?? 0) + 5;
     client.sendRaw(bytes);
-    bed.run();
+    fixture.run();
     assert.equal(client.frames()[0]?.length, 37);
     assert.equal(client.closed, '');
   });
@@ -198,53 +198,53 @@ describe('the readOnly byte of the response', () => {
 
 describe('the order of checks', () => {
   it('closes silently while the server is not serving', () => {
-    const bed = new ServerFixture();
-    bed.endRole();
-    const client = bed.connect();
+    const fixture = new ServerFixture();
+    fixture.endRole();
+    const client = fixture.connect();
     assert.equal(client.handshake(), null);
     assert.equal(client.closed, 'cut');
   });
 
   it('trap 5: silently closes a client that has seen a later zxid, and keeps its session', () => {
-    const bed = new ServerFixture();
-    const session = bed.connect().handshake();
-    const last = bed.server.state.lastProcessedZxid;
+    const fixture = new ServerFixture();
+    const session = fixture.connect().handshake();
+    const last = fixture.server.state.lastProcessedZxid;
     const rows: Greeting[] = [{ session }, {}, { session, password: new Uint8Array(16) }];
     for (const greeting of [...rows, { lastZxidSeen: last + 1 }]) {
-      const client = bed.connect();
+      const client = fixture.connect();
       client.greet({ lastZxidSeen: ZXID_MAX, ...greeting });
-      bed.run();
+      fixture.run();
       assert.deepEqual([client.closed, client.raw().length], ['cut', 0]);
     }
     for (const lastZxidSeen of [last, -1, 0]) {
-      assert.deepEqual(bed.connect().handshake({ session, lastZxidSeen }), session);
+      assert.deepEqual(fixture.connect().handshake({ session, lastZxidSeen }), session);
     }
   });
 
   it('checks the last zxid of the client before it closes any other connection', () => {
-    const bed = new ServerFixture();
-    const holder = bed.connect();
+    const fixture = new ServerFixture();
+    const holder = fixture.connect();
     const session = holder.handshake();
-    bed.connect().handshake({ session, lastZxidSeen: ZXID_MAX });
+    fixture.connect().handshake({ session, lastZxidSeen: ZXID_MAX });
     assert.equal(holder.closed, '');
   });
 
   it('trap 4: closes the current connection of the session before the password check', () => {
-    const bed = new ServerFixture();
-    const holder = bed.connect();
+    const fixture = new ServerFixture();
+    const holder = fixture.connect();
     const session = holder.handshake();
-    const intruder = bed.connect();
+    const intruder = fixture.connect();
     const answer = intruder.handshake({ session, password: new Uint8Array(16) });
     assert.equal(holder.closed, 'cut');
     assert.equal(answer?.timeoutMs, 0);
-    assert.deepEqual(bed.connect().handshake({ session }), session, 'the session lives');
+    assert.deepEqual(fixture.connect().handshake({ session }), session, 'the session lives');
   });
 
   it('closes the connection on a truncated ConnectRequest', () => {
-    const bed = new ServerFixture();
-    const client = bed.connect();
+    const fixture = new ServerFixture();
+    const client = fixture.connect();
     client.sendRaw(Uint8Array.of(0, 0, 0, 4, 0, 0, 0, 0));
-    bed.run();
+    fixture.run();
     assert.equal(client.closed, 'cut');
     assert.equal(client.raw().length, 0);
   });
@@ -252,12 +252,12 @@ describe('the order of checks', () => {
 
 /** The raw answers to everything that is no session of the asker. */
 function rejections(readOnly: boolean | null): string[] {
-  const bed = new ServerFixture();
-  const [alive, expired] = [bed.connect(), bed.connect()];
+  const fixture = new ServerFixture();
+  const [alive, expired] = [fixture.connect(), fixture.connect()];
   const session = alive.handshake({ timeoutMs: 40_000 });
   const dead = expired.handshake({ timeoutMs: 4000 });
   assert.ok(session !== null && dead !== null);
-  bed.pass(6500);
+  fixture.pass(6500);
   assert.equal(expired.closed, 'cut');
   const unknown = { ...session, sessionLo: session.sessionLo + 99 };
   const greetings = [
@@ -269,9 +269,9 @@ function rejections(readOnly: boolean | null): string[] {
     { session: unknown, password: sessionPassword(unknown.sessionHi, unknown.sessionLo) },
   ];
   return greetings.map((greeting) => {
-    const client = bed.connect();
+    const client = fixture.connect();
     client.greet({ ...greeting, readOnly });
-    bed.run();
+    fixture.run();
     assert.equal(client.closed, 'gently');
     return bytesToHex(client.raw());
   });
@@ -293,19 +293,19 @@ describe('a session that is refused', () => {
 
 describe('a resumed session', () => {
   it('expires after its latest timeout, even if the earlier one was longer', () => {
-    const bed = new ServerFixture();
-    const session = bed.connect().handshake({ timeoutMs: 40_000 });
-    const client = bed.connect();
+    const fixture = new ServerFixture();
+    const session = fixture.connect().handshake({ timeoutMs: 40_000 });
+    const client = fixture.connect();
     assert.equal(client.handshake({ session, timeoutMs: 4000 })?.timeoutMs, 4000);
-    bed.pass(3900);
+    fixture.pass(3900);
     assert.equal(client.closed, '');
-    bed.pass(2200);
+    fixture.pass(2200);
     assert.equal(client.closed, 'cut');
   });
 
   it('trap 44: takes its new timeout, keeps its ephemerals and loses its watches', () => {
-    const bed = new ServerFixture();
-    const first = bed.connect();
+    const fixture = new ServerFixture();
+    const first = fixture.connect();
     const session = first.handshake({ timeoutMs: 5000 });
     first.create(1, '/e', null, 1);
     for (const opcode of [OpCode.exists, OpCode.getData, OpCode.getChildren]) {
@@ -314,27 +314,27 @@ describe('a resumed session', () => {
     for (const mode of Object.values(AddWatchMode)) {
       first.request(3, OpCode.addWatch, pathVersionBody('/', mode));
     }
-    bed.run();
-    assert.ok(bed.view.watchCount > 0);
-    const second = bed.connect();
+    fixture.run();
+    assert.ok(fixture.view.watchCount > 0);
+    const second = fixture.connect();
     const answer = second.handshake({ session, timeoutMs: 20_000 });
     assert.equal(answer?.timeoutMs, 20_000);
     assert.equal(answer?.sessionLo, session?.sessionLo);
     assert.equal(first.closed, 'cut');
     second.setData(1, '/e', Uint8Array.of(1));
     second.create(2, '/n');
-    bed.run();
-    assert.deepEqual([second.xids(), bed.view.watchCount], [[1, 2], 0]);
-    bed.pass(15_000);
+    fixture.run();
+    assert.deepEqual([second.xids(), fixture.view.watchCount], [[1, 2], 0]);
+    fixture.pass(15_000);
     assert.equal(second.closed, '', 'it lives as long as it was told');
   });
 
   it('is assigned to the later of two concurrent connections', () => {
-    const bed = new ServerFixture();
-    const session = bed.connect().handshake();
-    const clients = [bed.connect(), bed.connect()];
+    const fixture = new ServerFixture();
+    const session = fixture.connect().handshake();
+    const clients = [fixture.connect(), fixture.connect()];
     for (const client of clients) client.greet({ session });
-    bed.run();
+    fixture.run();
     assert.deepEqual(
       clients.map(({ closed }) => closed),
       ['cut', ''],
@@ -343,37 +343,37 @@ describe('a resumed session', () => {
   });
 
   it('is closed by a closeSession that arrived while it was disconnected', () => {
-    const bed = new ServerFixture();
-    const holder = bed.connect();
+    const fixture = new ServerFixture();
+    const holder = fixture.connect();
     const session = holder.handshake();
-    const killer = bed.connect();
+    const killer = fixture.connect();
     killer.handshake({ session });
     killer.request(1, OpCode.closeSession);
-    bed.run();
+    fixture.run();
     assert.deepEqual(killer.xids(), [1]);
     assert.equal(killer.closed, 'gently');
-    assert.equal(bed.connect().handshake({ session })?.timeoutMs, 0);
+    assert.equal(fixture.connect().handshake({ session })?.timeoutMs, 0);
   });
 });
 
 describe('a session that could not be created', () => {
   it('closes its connection without a response', () => {
-    const bed = new ServerFixture();
-    const client = bed.connect();
-    bed.disk.isLogStuck = true;
+    const fixture = new ServerFixture();
+    const client = fixture.connect();
+    fixture.disk.isLogStuck = true;
     client.greet({});
-    bed.run();
+    fixture.run();
     const pending = client.connection.queue.peek();
     assert.ok(pending !== undefined);
-    const { state } = bed.server;
+    const { state } = fixture.server;
     const entry = new Uint8Array(36);
     const view = new DataView(entry.buffer);
     view.setInt32(16, 0);
     view.setInt32(20, 99);
     view.setInt32(28, OpCode.error);
     view.setInt32(32, ErrorCode.SESSIONEXPIRED);
-    bed.clients.requests.onApplied(pending, state.apply(entry, 0, entry.length));
-    bed.run();
+    fixture.clients.requests.onApplied(pending, state.apply(entry, 0, entry.length));
+    fixture.run();
     assert.equal(client.closed, 'cut');
     assert.equal(client.raw().length, 0);
   });

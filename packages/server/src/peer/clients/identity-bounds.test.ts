@@ -23,13 +23,13 @@ function authenticate(client: FixtureClient, xid: number, credentials: string): 
 
 describe('Authentication, of a connection with many identities', () => {
   it('refuses an identity above the limit, and closes the connection', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
+    const fixture = new ServerFixture();
+    const client = fixture.client();
     // The address is one already.
     for (let count = 1; count <= CONNECTION_IDENTITIES_MAX; count++) {
       authenticate(client, count, `user${count}:password`);
     }
-    bed.run();
+    fixture.run();
     const codes = client.replies().map(({ err }) => err);
     assert.deepEqual([...new Set(codes.slice(0, -1))], ['OK']);
     assert.deepEqual([codes.length, codes.at(-1)], [CONNECTION_IDENTITIES_MAX, 'AUTHFAILED']);
@@ -38,11 +38,11 @@ describe('Authentication, of a connection with many identities', () => {
   });
 
   it('refuses names whose total length is too large', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
+    const fixture = new ServerFixture();
+    const client = fixture.client();
     authenticate(client, 1, `${'x'.repeat(CONNECTION_IDENTITY_CHARACTERS_MAX / 2)}:password`);
     authenticate(client, 2, `${'y'.repeat(CONNECTION_IDENTITY_CHARACTERS_MAX / 2)}:password`);
-    bed.run();
+    fixture.run();
     assert.deepEqual(
       client.replies().map(({ err }) => err),
       ['OK', 'AUTHFAILED'],
@@ -51,11 +51,11 @@ describe('Authentication, of a connection with many identities', () => {
   });
 
   it('accepts the same identity any number of times', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
+    const fixture = new ServerFixture();
+    const client = fixture.client();
     const count = 2 * CONNECTION_IDENTITIES_MAX;
     for (let xid = 1; xid <= count; xid++) authenticate(client, xid, 'bob:bob');
-    bed.run();
+    fixture.run();
     assert.equal(client.replies().filter(({ err }) => err === 'OK').length, count);
     assert.equal(client.connection.identities.length, 2);
   });

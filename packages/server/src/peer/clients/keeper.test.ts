@@ -63,8 +63,8 @@ function codes(client: FixtureClient): [xid: number, err: string][] {
 
 describe('a standalone server', () => {
   it('answers pipelined requests in order, and reads see earlier writes', () => {
-    const bed = new ServerFixture(KEEPER);
-    const client = bed.client();
+    const fixture = new ServerFixture(KEEPER);
+    const client = fixture.client();
     client.create(1, '/r');
     client.request(2, createIfNotExists, createBody('/r/a'));
     client.request(3, filteredList, filteredBody('/r', { watch: true, listType: 1 }));
@@ -73,7 +73,7 @@ describe('a standalone server', () => {
     client.request(6, removeRecursive, removeBody('/r', 2));
     client.request(7, checkNotExists, pathVersionBody('/r', -1));
     client.request(8, OpCode.multi, multiBody([checkNot('/r'), create('/r'), checkNot('/r')]));
-    bed.run();
+    fixture.run();
     const replies = client.replies();
     assert.deepEqual(
       replies.map(({ xid, err }) => [xid, err]),
@@ -101,12 +101,12 @@ describe('a standalone server', () => {
   });
 
   it('lists its features at /keeper', () => {
-    const bed = new ServerFixture(KEEPER);
-    const client = bed.client();
+    const fixture = new ServerFixture(KEEPER);
+    const client = fixture.client();
     client.getData(1, '/keeper/feature_flags');
     client.getData(2, '/keeper/availability_zone');
     client.getData(3, '/keeper/none');
-    bed.run();
+    fixture.run();
     const [flags, zone, none] = client.replies();
     assert.ok(featuresOf(flags).includes('REMOVE_RECURSIVE'));
     assert.equal(readerOf(zone).string(), 'zone-a');
@@ -115,11 +115,11 @@ describe('a standalone server', () => {
 
   it('without the extensions closes the connection on a Keeper opcode, as on unknown ones', () => {
     for (const opcode of [500, 501, 502, 503, 506, 504]) {
-      const bed = new ServerFixture();
-      const client = bed.client();
+      const fixture = new ServerFixture();
+      const client = fixture.client();
       client.request(1, opcode, pathVersionBody('/a', -1));
       client.getData(2, '/');
-      bed.run();
+      fixture.run();
       const [reply, ...rest] = client.replies();
       assert.deepEqual([reply?.xid, reply?.zxid, reply?.err], [1, -1, 'UNIMPLEMENTED']);
       assert.deepEqual([rest.length, client.closed], [0, 'gently']);
@@ -127,13 +127,13 @@ describe('a standalone server', () => {
   });
 
   it('without the extensions refuses a multi with a Keeper op, in order and with a zxid', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
+    const fixture = new ServerFixture();
+    const client = fixture.client();
     client.request(1, OpCode.multi, multiBody([create('/a'), checkNot('/b')]));
     client.create(2, '/b');
     client.request(3, OpCode.exists, pathWatchBody('/a'));
     client.request(4, OpCode.exists, pathWatchBody('/keeper'));
-    bed.run();
+    fixture.run();
     const replies = client.replies();
     assert.deepEqual(
       replies.map(({ zxid, err }) => [zxid, err]),
@@ -149,7 +149,7 @@ describe('a standalone server', () => {
 
 /** A follower that serves, and what its leader gets. */
 class Following {
-  readonly bed: MemberFixture;
+  readonly fixture: MemberFixture;
   readonly link: FixtureLink;
   readonly history = new History(1);
 
@@ -157,16 +157,16 @@ class Following {
     leaderInfo?: Uint8Array,
     changes: ConstructorParameters<typeof MemberFixture>[0] = KEEPER,
   ) {
-    this.bed = new MemberFixture(changes);
-    this.link = follow(this.bed, 1, leaderInfo);
+    this.fixture = new MemberFixture(changes);
+    this.link = follow(this.fixture, 1, leaderInfo);
     this.link.say(PacketType.DIFF, 0);
-    finish(this.bed, this.link, 1);
+    finish(this.fixture, this.link, 1);
     this.take();
   }
 
   /** What was forwarded: operation and body. */
   take(): { opcode: number; body: Uint8Array; order: () => void }[] {
-    this.bed.run();
+    this.fixture.run();
     const packets = this.link.packets().filter(({ type }) => type === PacketType.REQUEST);
     return packets.map(({ data }) => {
       const bytes = data ?? assert.fail('a REQUEST has data');
@@ -181,7 +181,7 @@ class Following {
   }
 
   client(): FixtureClient {
-    const client = this.bed.connect();
+    const client = this.fixture.connect();
     client.greet({});
     for (const { order } of this.take()) order();
     assert.equal(client.response()?.timeoutMs, 10_000);
@@ -192,7 +192,7 @@ class Following {
     const entry = this.history.nextOf(hi, lo, cxid, opcode, body);
     this.link.say(PacketType.PROPOSAL, this.history.zxid, entry);
     this.link.say(PacketType.COMMIT, this.history.zxid);
-    this.bed.run();
+    this.fixture.run();
   }
 }
 
@@ -291,15 +291,15 @@ describe('a follower without the extensions', () => {
 describe('a leader', () => {
   it('logs Keeper writes from learners as Apache txns, with or without the extensions', () => {
     for (const changes of [{}, KEEPER]) {
-      const bed = new MemberFixture(changes);
-      const link = lead(bed, 0, 0);
+      const fixture = new MemberFixture(changes);
+      const link = lead(fixture, 0, 0);
       link.packets();
       forward(link, 0, 0, createIfNotExists, bytesOf(createBody('/r')));
       forward(link, 0, 0, createIfNotExists, bytesOf(createBody('/r')));
       forward(link, 0, 0, OpCode.multi, bytesOf(multiBody([checkNot('/r/a'), create('/r/a')])));
       forward(link, 0, 0, removeRecursive, bytesOf(removeBody('/r')));
       forward(link, 0, 0, removeRecursive, bytesOf(removeBody('/zookeeper')));
-      bed.run();
+      fixture.run();
       const proposals = link.packets().filter(({ type }) => type === PacketType.PROPOSAL);
       const entries = proposals.map(({ data }) => data ?? assert.fail('a PROPOSAL has data'));
       assert.deepEqual(entries.map(txnText), [

@@ -31,56 +31,60 @@ const OUR_LEADER = written((w) => {
 const KEPT = `${packetName(OwnPacket.KEPT_SESSION)} ffffffffffffffff`;
 
 interface Scene {
-  readonly bed: FollowerFixture;
+  readonly fixture: FollowerFixture;
   readonly client: FixtureClient;
   readonly session: ConnectResponse;
 }
 
 /** A follower whose leader hands over to itself while a client watches /late and writes /mine. */
 function handOver(): Scene {
-  const bed = new FollowerFixture({}, OUR_LEADER);
-  const { client, session } = bed.client();
+  const fixture = new FollowerFixture({}, OUR_LEADER);
+  const { client, session } = fixture.client();
   client.request(1, OpCode.exists, (w) => {
     w.string('/late');
     w.bool(true);
   });
-  bed.bed.run();
+  fixture.fixture.run();
   assert.deepEqual(client.xids(), [1]);
   client.create(2, '/mine');
-  assert.deepEqual(bed.heard(), ['REQUEST create']);
-  sayHandOver(bed);
+  assert.deepEqual(fixture.heard(), ['REQUEST create']);
+  sayHandOver(fixture);
   assert.equal(client.closed, '');
-  return { bed, client, session };
+  return { fixture, client, session };
 }
 
 /** Behind its last commit: what it has not ordered by then never was. */
-function sayHandOver(bed: FollowerFixture): void {
-  bed.link.say(
+function sayHandOver(fixture: FollowerFixture): void {
+  fixture.link.say(
     OwnPacket.HAND_OVER,
-    bed.history.zxid,
+    fixture.history.zxid,
     written((w) => w.number(2)),
   );
-  bed.bed.run();
+  fixture.fixture.run();
 }
 
 /** The follower comes when the new reign has ordered this already. */
-function comeLate({ bed }: Pick<Scene, 'bed'>, history: History, entry: Uint8Array): FixtureLink {
-  const link = follow(bed.bed, 2, OUR_LEADER);
+function comeLate(
+  { fixture }: Pick<Scene, 'fixture'>,
+  history: History,
+  entry: Uint8Array,
+): FixtureLink {
+  const link = follow(fixture.fixture, 2, OUR_LEADER);
   link.say(PacketType.DIFF, history.zxid);
   link.say(PacketType.PROPOSAL, history.zxid, entry);
   link.say(PacketType.COMMIT, history.zxid);
-  finish(bed.bed, link, 2);
+  finish(fixture.fixture, link, 2);
   return link;
 }
 
 /** The leader says whether the session is still this follower's. */
-function sayValid(link: FixtureLink, { bed, session }: Scene, valid: boolean): void {
+function sayValid(link: FixtureLink, { fixture, session }: Scene, valid: boolean): void {
   const data = written((w) => {
     w.long(session.sessionHi, session.sessionLo);
     w.bool(valid);
   });
   link.say(PacketType.REVALIDATE, -1, data);
-  bed.bed.run();
+  fixture.fixture.run();
 }
 
 describe('a client that stays connected during a leadership transfer', () => {
@@ -108,20 +112,20 @@ describe('a client that stays connected during a leadership transfer', () => {
 
   it('that disconnected during a session upgrade finds its session (seed 702129)', () => {
     const upgrading = { localSessionsEnabled: true, localSessionsUpgradingEnabled: true };
-    const bed = new FollowerFixture(upgrading, OUR_LEADER);
-    const client = bed.bed.connect();
+    const fixture = new FollowerFixture(upgrading, OUR_LEADER);
+    const client = fixture.fixture.connect();
     assert.ok(client.handshake({ timeoutMs: 10_000 }) !== null);
     client.create(1, '/e', null, CreateMode.EPHEMERAL);
     client.request(2, OpCode.closeSession);
-    assert.deepEqual(bed.heard(), [
+    assert.deepEqual(fixture.heard(), [
       'REQUEST createSession',
       'REQUEST create',
       'REQUEST closeSession',
     ]);
     client.hangUp();
-    sayHandOver(bed);
+    sayHandOver(fixture);
     const history = new History(2);
-    const link = comeLate({ bed }, history, history.create('/late'));
+    const link = comeLate({ fixture }, history, history.create('/late'));
     const asked = link.packets().filter(({ type }) => type === PacketType.REQUEST);
     const names = asked.map(({ data }) => {
       assert.ok(data !== null);
@@ -144,24 +148,24 @@ describe('a client that stays connected during a leadership transfer', () => {
   it('is closed by a second leadership transfer before its session is revalidated', () => {
     for (const isKnown of [true, false]) {
       const scene = handOver();
-      const { bed, client } = scene;
+      const { fixture, client } = scene;
       const history = new History(2);
       const link = comeLate(scene, history, history.create('/late'));
       if (isKnown) sayValid(link, scene, true);
       const next = written((w) => w.number(2));
       link.say(OwnPacket.HAND_OVER, history.zxid, next);
-      bed.bed.run();
+      fixture.fixture.run();
       assert.equal(client.closed, isKnown ? '' : 'cut');
     }
   });
 
   it('is closed if there was another leader in between', () => {
     const scene = handOver();
-    const { bed, client } = scene;
-    const link = follow(bed.bed, 3, OUR_LEADER);
-    link.say(PacketType.DIFF, bed.history.zxid);
+    const { fixture, client } = scene;
+    const link = follow(fixture.fixture, 3, OUR_LEADER);
+    link.say(PacketType.DIFF, fixture.history.zxid);
     assert.equal(client.closed, '');
-    finish(bed.bed, link, 3);
+    finish(fixture.fixture, link, 3);
     assert.equal(client.closed, 'cut');
   });
 
@@ -170,18 +174,18 @@ describe('a client that stays connected during a leadership transfer', () => {
     const { config } = parseEnsembleText(text);
     const options = { ensemble: config, observerMasterPort: 2191, localSessionsEnabled: true };
     for (const version of [Since.HAND_OVER, Since.KEPT_SESSIONS]) {
-      const bed = new FollowerFixture(options, OUR_LEADER);
-      const client = bed.bed.connect();
+      const fixture = new FollowerFixture(options, OUR_LEADER);
+      const client = fixture.fixture.connect();
       assert.ok(client.handshake({ timeoutMs: 10_000 }) !== null);
-      sayHandOver(bed);
+      sayHandOver(fixture);
       const info = written((w) => {
         w.int(0x10000);
         declare(w, version);
       });
-      const link = follow(bed.bed, 2, info);
-      link.say(PacketType.DIFF, bed.history.zxid);
+      const link = follow(fixture.fixture, 2, info);
+      link.say(PacketType.DIFF, fixture.history.zxid);
       assert.equal(client.closed, '');
-      finish(bed.bed, link, 2);
+      finish(fixture.fixture, link, 2);
       assert.equal(client.closed, version === Since.HAND_OVER ? 'cut' : '');
     }
   });

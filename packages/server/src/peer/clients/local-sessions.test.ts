@@ -29,10 +29,10 @@ const UPGRADING = { ...LOCAL, localSessionsUpgradingEnabled: true };
 
 /** A client with a local session of that follower. */
 function join(
-  { bed }: FollowerFixture,
+  { fixture }: FollowerFixture,
   timeoutMs = 10_000,
 ): { client: FixtureClient; session: ConnectResponse } {
-  const client = bed.connect();
+  const client = fixture.connect();
   const session = client.handshake({ timeoutMs });
   assert.ok(session !== null);
   return { client, session };
@@ -52,8 +52,8 @@ function codesOf(client: FixtureClient): [number, string][] {
 }
 
 /** What the leader proposes, in words; server 1 acknowledges it. */
-function proposed(bed: MemberFixture, link: FixtureLink): string[] {
-  bed.run();
+function proposed(fixture: MemberFixture, link: FixtureLink): string[] {
+  fixture.run();
   const found: string[] = [];
   for (const { type, zxid, data } of link.packets()) {
     if (type !== PacketType.PROPOSAL || data === null) continue;
@@ -62,22 +62,22 @@ function proposed(bed: MemberFixture, link: FixtureLink): string[] {
     const opcode = r.int();
     found.push(opcode === OpCode.error ? errorName(r.int()) : String(opcode));
   }
-  bed.run();
+  fixture.run();
   return found;
 }
 
 describe('a local session of a follower', () => {
   it('sends nothing to the leader except its writes', () => {
-    const bed = new FollowerFixture(UPGRADING);
-    const { client, session } = join(bed);
+    const fixture = new FollowerFixture(UPGRADING);
+    const { client, session } = join(fixture);
     assert.equal(session.sessionHi >>> 24, 3);
     client.getData(1, '/');
     client.request(-2, OpCode.ping);
-    assert.deepEqual(bed.heard(), []);
-    assert.deepEqual(bed.touches(), []);
+    assert.deepEqual(fixture.heard(), []);
+    assert.deepEqual(fixture.touches(), []);
     client.create(2, '/a');
-    assert.deepEqual(bed.heard(), ['REQUEST create']);
-    const { localSessionCount, sessionCount } = bed.bed.peer.status();
+    assert.deepEqual(fixture.heard(), ['REQUEST create']);
+    const { localSessionCount, sessionCount } = fixture.fixture.peer.status();
     assert.deepEqual([localSessionCount, sessionCount], [1, 0]);
   });
 
@@ -89,55 +89,55 @@ describe('a local session of a follower', () => {
       (client) => multi(client, 1, CreateMode.EPHEMERAL),
     ];
     for (const wish of wishes) {
-      const bed = new FollowerFixture(UPGRADING);
-      const { client, session } = join(bed);
+      const fixture = new FollowerFixture(UPGRADING);
+      const { client, session } = join(fixture);
       wish(client);
-      const [first, second, ...rest] = bed.heard();
+      const [first, second, ...rest] = fixture.heard();
       assert.deepEqual([first, rest], ['REQUEST createSession', []]);
       assert.notEqual(second, undefined);
-      bed.order();
+      fixture.order();
       assert.equal(client.replies().length, 1);
-      assert.equal(bed.bed.peer.status().localSessionCount, 0);
+      assert.equal(fixture.fixture.peer.status().localSessionCount, 0);
       assert.equal(
-        bed.history.state.database.sessions.has(session.sessionHi, session.sessionLo),
+        fixture.history.state.database.sessions.has(session.sessionHi, session.sessionLo),
         true,
       );
       client.create(2, '/f', null, CreateMode.EPHEMERAL);
-      assert.deepEqual(bed.heard(), ['REQUEST create'], 'once is enough');
-      bed.order();
+      assert.deepEqual(fixture.heard(), ['REQUEST create'], 'once is enough');
+      fixture.order();
       client.request(3, OpCode.closeSession);
-      assert.deepEqual(bed.heard(), ['REQUEST closeSession']);
+      assert.deepEqual(fixture.heard(), ['REQUEST closeSession']);
     }
   });
 
   it('stays local when it creates other kinds of znodes', () => {
-    const bed = new FollowerFixture(UPGRADING);
-    const { client } = join(bed);
+    const fixture = new FollowerFixture(UPGRADING);
+    const { client } = join(fixture);
     client.create(1, '/a');
     client.create(2, '/b-', null, CreateMode.PERSISTENT_SEQUENTIAL);
     client.create(3, '/c', null, 99);
     multi(client, 4, CreateMode.PERSISTENT);
-    assert.equal(bed.heard().length, 4);
-    assert.equal(bed.bed.peer.status().localSessionCount, 1);
+    assert.equal(fixture.heard().length, 4);
+    assert.equal(fixture.fixture.peer.status().localSessionCount, 1);
   });
 
   it('gets an error for an ephemeral create if upgrading is disabled', () => {
-    const bed = new FollowerFixture(LOCAL);
-    const { client, session } = join(bed);
+    const fixture = new FollowerFixture(LOCAL);
+    const { client, session } = join(fixture);
     client.create(1, '/e', null, CreateMode.EPHEMERAL);
     client.create(2, '/a');
-    assert.deepEqual(bed.heard(), ['REQUEST create', 'REQUEST create']);
+    assert.deepEqual(fixture.heard(), ['REQUEST create', 'REQUEST create']);
     const { sessionHi, sessionLo } = session;
     for (const [xid, code] of [
       [1, ErrorCode.SESSIONEXPIRED],
       [2, ErrorCode.OK],
     ] as const) {
       const body = createBody(`/${xid}`);
-      const txn = bed.history.nextOf(sessionHi, sessionLo, xid, OpCode.create, body, code);
-      bed.link.say(PacketType.PROPOSAL, bed.history.zxid, txn);
-      bed.link.say(PacketType.COMMIT, bed.history.zxid);
+      const txn = fixture.history.nextOf(sessionHi, sessionLo, xid, OpCode.create, body, code);
+      fixture.link.say(PacketType.PROPOSAL, fixture.history.zxid, txn);
+      fixture.link.say(PacketType.COMMIT, fixture.history.zxid);
     }
-    bed.bed.run();
+    fixture.fixture.run();
     assert.deepEqual(codesOf(client), [
       [1, 'EPHEMERALONLOCALSESSION'],
       [2, 'OK'],
@@ -145,107 +145,107 @@ describe('a local session of a follower', () => {
   });
 
   it('is closed locally, after its earlier requests', () => {
-    const bed = new FollowerFixture(UPGRADING);
-    const { client, session } = join(bed);
+    const fixture = new FollowerFixture(UPGRADING);
+    const { client, session } = join(fixture);
     client.create(1, '/a');
     client.request(2, OpCode.closeSession);
-    assert.deepEqual(bed.heard(), ['REQUEST create']);
+    assert.deepEqual(fixture.heard(), ['REQUEST create']);
     assert.deepEqual([client.xids(), client.closed], [[], '']);
-    bed.order();
+    fixture.order();
     assert.deepEqual(codesOf(client), [
       [1, 'OK'],
       [2, 'OK'],
     ]);
     assert.equal(client.closed, 'gently');
-    bed.bed.connect().greet({ session });
-    assert.deepEqual(bed.heard(), ['REVALIDATE'], 'it is not ours any more');
+    fixture.fixture.connect().greet({ session });
+    assert.deepEqual(fixture.heard(), ['REVALIDATE'], 'it is not ours any more');
   });
 
   it('expires locally when it is silent, and stays alive while it is active', () => {
-    const bed = new FollowerFixture(UPGRADING);
-    const [silent, alive] = [join(bed, 5000), join(bed, 5000)];
+    const fixture = new FollowerFixture(UPGRADING);
+    const [silent, alive] = [join(fixture, 5000), join(fixture, 5000)];
     for (let count = 0; count < 10; count++) {
       alive.client.request(-2, OpCode.ping);
-      bed.bed.pass(1000);
-      bed.link.say(PacketType.PING, makeZxid(1, 0));
+      fixture.fixture.pass(1000);
+      fixture.link.say(PacketType.PING, makeZxid(1, 0));
     }
     assert.equal(silent.client.closed, 'cut');
     assert.equal(alive.client.closed, '');
-    assert.equal(bed.bed.peer.status().localSessionCount, 1);
-    assert.equal(bed.heard().includes('REQUEST closeSession'), false);
+    assert.equal(fixture.fixture.peer.status().localSessionCount, 1);
+    assert.equal(fixture.heard().includes('REQUEST closeSession'), false);
   });
 
   it('is resumed locally with its password, without asking the leader', () => {
-    const bed = new FollowerFixture(UPGRADING);
-    const { client, session } = join(bed);
-    const second = bed.bed.connect();
+    const fixture = new FollowerFixture(UPGRADING);
+    const { client, session } = join(fixture);
+    const second = fixture.fixture.connect();
     assert.deepEqual(second.handshake({ session }), session);
     assert.equal(client.closed, 'cut');
-    const third = bed.bed.connect();
+    const third = fixture.fixture.connect();
     assert.equal(third.handshake({ session, password: new Uint8Array(16) })?.timeoutMs, 0);
-    assert.deepEqual(bed.heard(), []);
+    assert.deepEqual(fixture.heard(), []);
   });
 
   it('becomes global with its latest timeout', () => {
-    const bed = new FollowerFixture(UPGRADING);
-    const { session } = join(bed, 5000);
-    const client = bed.bed.connect();
+    const fixture = new FollowerFixture(UPGRADING);
+    const { session } = join(fixture, 5000);
+    const client = fixture.fixture.connect();
     client.handshake({ session, timeoutMs: 30_000 });
     client.create(1, '/e', null, CreateMode.EPHEMERAL);
-    bed.order();
-    const { sessions } = bed.history.state.database;
+    fixture.order();
+    const { sessions } = fixture.history.state.database;
     assert.equal(sessions.timeoutMs(session.sessionHi, session.sessionLo), 30_000);
   });
 
   it('expires after its latest timeout', () => {
-    const bed = new FollowerFixture(UPGRADING);
-    const { session } = join(bed, 40_000);
-    const client = bed.bed.connect();
+    const fixture = new FollowerFixture(UPGRADING);
+    const { session } = join(fixture, 40_000);
+    const client = fixture.fixture.connect();
     client.handshake({ session, timeoutMs: 5000 });
     for (let count = 0; count < 8; count++) {
-      bed.bed.pass(1000);
-      bed.link.say(PacketType.PING, makeZxid(1, 0));
+      fixture.fixture.pass(1000);
+      fixture.link.say(PacketType.PING, makeZxid(1, 0));
     }
     assert.equal(client.closed, 'cut');
   });
 
   it('outlives the role of its server', () => {
-    const bed = new FollowerFixture(UPGRADING);
-    const { client, session } = join(bed);
-    bed.bed.hangUp(bed.link);
-    bed.bed.run();
+    const fixture = new FollowerFixture(UPGRADING);
+    const { client, session } = join(fixture);
+    fixture.fixture.hangUp(fixture.link);
+    fixture.fixture.run();
     assert.equal(client.closed, 'cut');
-    const link = follow(bed.bed, 2);
+    const link = follow(fixture.fixture, 2);
     link.say(PacketType.DIFF, 0);
-    finish(bed.bed, link, 2);
-    assert.deepEqual(bed.bed.connect().handshake({ session }), session);
+    finish(fixture.fixture, link, 2);
+    assert.deepEqual(fixture.fixture.connect().handshake({ session }), session);
   });
 
   it('does not exist on a standalone server', () => {
-    const bed = new MemberFixture({ ...UPGRADING, ensemble: null });
-    bed.until(() => bed.peer.status().serving);
-    const client = bed.connect();
+    const fixture = new MemberFixture({ ...UPGRADING, ensemble: null });
+    fixture.until(() => fixture.peer.status().serving);
+    const client = fixture.connect();
     assert.equal(client.handshake()?.timeoutMs, 10_000);
-    const { localSessionCount, sessionCount } = bed.peer.status();
+    const { localSessionCount, sessionCount } = fixture.peer.status();
     assert.deepEqual([localSessionCount, sessionCount], [0, 1]);
   });
 });
 
 describe('a local session of the leader', () => {
   it('is created, used and closed as on a follower', () => {
-    const bed = new MemberFixture(UPGRADING);
-    const link = lead(bed, 0, 0);
-    const client = bed.connect();
+    const fixture = new MemberFixture(UPGRADING);
+    const link = lead(fixture, 0, 0);
+    const client = fixture.connect();
     assert.notEqual(client.handshake(), null);
     client.create(1, '/a');
-    assert.deepEqual(proposed(bed, link), [String(OpCode.create)]);
+    assert.deepEqual(proposed(fixture, link), [String(OpCode.create)]);
     client.request(2, OpCode.closeSession);
-    assert.deepEqual(proposed(bed, link), []);
+    assert.deepEqual(proposed(fixture, link), []);
     assert.deepEqual(codesOf(client), [
       [1, 'OK'],
       [2, 'OK'],
     ]);
-    assert.equal(bed.peer.status().localSessionCount, 0);
+    assert.equal(fixture.peer.status().localSessionCount, 0);
   });
 
   it('becomes global for an ephemeral create, or gets an error', () => {
@@ -253,12 +253,12 @@ describe('a local session of the leader', () => {
       [UPGRADING, [String(OpCode.createSession), String(OpCode.create)], 'OK'],
       [LOCAL, ['EPHEMERALONLOCALSESSION'], 'EPHEMERALONLOCALSESSION'],
     ] as const) {
-      const bed = new MemberFixture(changes);
-      const link = lead(bed, 0, 0);
-      const client = bed.connect();
+      const fixture = new MemberFixture(changes);
+      const link = lead(fixture, 0, 0);
+      const client = fixture.connect();
       client.handshake();
       client.create(1, '/e', null, CreateMode.EPHEMERAL);
-      assert.deepEqual(proposed(bed, link), wanted);
+      assert.deepEqual(proposed(fixture, link), wanted);
       assert.deepEqual(codesOf(client), [[1, code]]);
     }
   });
@@ -266,10 +266,10 @@ describe('a local session of the leader', () => {
 
 describe('a leader', () => {
   const outcome = (changes: object, sessionHi: number, flags: number): string[] => {
-    const bed = new MemberFixture(changes);
-    const link = lead(bed, 0, 0);
+    const fixture = new MemberFixture(changes);
+    const link = lead(fixture, 0, 0);
     forward(link, sessionHi, 1, OpCode.create, createBody('/a', flags));
-    return proposed(bed, link);
+    return proposed(fixture, link);
   };
 
   it('accepts writes of sessions known only to learners, if local sessions are enabled', () => {
@@ -282,16 +282,16 @@ describe('a leader', () => {
   });
 
   it('refuses writes of a session that has ended', () => {
-    const bed = new MemberFixture(LOCAL);
-    const link = lead(bed, 0, 0);
+    const fixture = new MemberFixture(LOCAL);
+    const link = lead(fixture, 0, 0);
     const HI = 0x01000000;
     forward(link, HI, 1, OpCode.createSession, new Uint8Array([0, 0, 0x20, 0]));
-    assert.deepEqual(proposed(bed, link), [String(OpCode.createSession)]);
+    assert.deepEqual(proposed(fixture, link), [String(OpCode.createSession)]);
     forward(link, HI, 1, OpCode.closeSession, new Uint8Array(0));
     forward(link, HI, 1, OpCode.create, createBody('/a'));
-    assert.deepEqual(proposed(bed, link), [String(OpCode.closeSession), 'SESSIONEXPIRED']);
+    assert.deepEqual(proposed(fixture, link), [String(OpCode.closeSession), 'SESSIONEXPIRED']);
     // Its end is committed, and a request comes that was long under way (seed 1081751274682).
     forward(link, HI, 1, OpCode.create, createBody('/a'));
-    assert.deepEqual(proposed(bed, link), ['SESSIONEXPIRED']);
+    assert.deepEqual(proposed(fixture, link), ['SESSIONEXPIRED']);
   });
 });

@@ -8,15 +8,15 @@ import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 /** Counting the children of `/q` takes more than a share. */
 function serverWithQueue(): ServerFixture {
-  const bed = new ServerFixture();
-  const client = bed.client();
+  const fixture = new ServerFixture();
+  const client = fixture.client();
   client.create(1, '/q');
   for (let n = 1; n <= 3000; n++) {
     client.create(1, `/q/${n}`);
     client.deliver();
-    if (n % 100 === 0) bed.run();
+    if (n % 100 === 0) fixture.run();
   }
-  return bed;
+  return fixture;
 }
 
 function countChildren(client: FixtureClient, times: number): void {
@@ -27,8 +27,8 @@ function countChildren(client: FixtureClient, times: number): void {
 
 describe('slow reads', () => {
   it('run one per turn, so that other clients are served', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
+    const fixture = new ServerFixture();
+    const client = fixture.client();
     const acl = Array.from({ length: 2500 }, (_, n) => {
       return { perms: 31, scheme: 'ip', id: `10.9.${n >> 8}.${n & 255}` };
     });
@@ -38,66 +38,66 @@ describe('slow reads', () => {
       writeAclVector(w, acl);
       w.int(-1);
     });
-    bed.run();
+    fixture.run();
     assert.deepEqual(client.xids(), [1, 2]);
     for (let xid = 10; xid < 20; xid++) client.getData(xid, '/a');
-    bed.turn();
+    fixture.turn();
     assert.ok(client.xids().length <= 2);
-    bed.run();
+    fixture.run();
     assert.equal(client.xids().at(-1), 19);
   });
 
   it('are spread over turns when they are pipelined between two writes', () => {
-    const bed = serverWithQueue();
-    const client = bed.client();
-    bed.disk.isLogStuck = true;
+    const fixture = serverWithQueue();
+    const client = fixture.client();
+    fixture.disk.isLogStuck = true;
     client.create(1, '/q/before');
     countChildren(client, 200);
     client.create(3, '/q/after');
-    bed.run();
-    bed.disk.isLogStuck = false;
+    fixture.run();
+    fixture.disk.isLogStuck = false;
     const counts: number[] = [];
     for (let turn = 0; turn < 1000; turn++) {
-      bed.turn();
+      fixture.turn();
       const replies = client.replies().filter(({ xid }) => xid === 2);
       assert.ok(replies.length <= 2, `${replies.length} in one turn`);
       counts.push(...replies.map(({ body }) => Buffer.from(body).readInt32BE()));
     }
     assert.deepEqual(counts, new Array(200).fill(3001));
-    assert.notEqual(bed.server.state.database.tree.nodes.find('/q/after'), 0);
+    assert.notEqual(fixture.server.state.database.tree.nodes.find('/q/after'), 0);
   });
 
   it('close a connection whose reads cannot wait and would stall the server', (context) => {
-    const bed = serverWithQueue();
-    const [client, light] = [bed.client(), bed.client()];
-    bed.disk.isLogStuck = true;
+    const fixture = serverWithQueue();
+    const [client, light] = [fixture.client(), fixture.client()];
+    fixture.disk.isLogStuck = true;
     for (const each of [client, light]) each.create(1, '/a');
     countChildren(client, 20);
     light.getData(2, '/a');
     for (const each of [client, light]) each.create(3, '/b');
-    bed.run();
+    fixture.run();
     // As if the first ten reads had visited a million znodes each.
     let slowCount = 10;
-    const { state } = bed.server;
+    const { state } = fixture.server;
     context.mock.getter(state, 'readCost', () =>
       !client.connection.destroy && slowCount-- > 0 ? 1e6 : 0,
     );
-    bed.disk.isLogStuck = false;
-    bed.run();
+    fixture.disk.isLogStuck = false;
+    fixture.run();
     assert.equal(client.closed, 'cut');
     assert.deepEqual([light.closed, light.xids()], ['', [1, 2, 3]]);
   });
 
   it('are dropped when their client disconnects, but its writes are not', (context) => {
-    const bed = serverWithQueue();
-    const client = bed.client();
+    const fixture = serverWithQueue();
+    const client = fixture.client();
     countChildren(client, 200);
     client.create(3, '/last');
     while (client.deliver());
-    const read = context.mock.method(bed.server.state, 'read');
+    const read = context.mock.method(fixture.server.state, 'read');
     client.hangUp();
-    bed.run();
+    fixture.run();
     assert.ok(read.mock.callCount() <= 1, `${read.mock.callCount()} reads`);
-    assert.notEqual(bed.server.state.database.tree.nodes.find('/last'), 0);
+    assert.notEqual(fixture.server.state.database.tree.nodes.find('/last'), 0);
   });
 });

@@ -45,12 +45,12 @@ function dataOf(body: Uint8Array): string {
 
 describe('FIFO', () => {
   it('answers reads, pings, auth, syncs and refusals in order after slow writes', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
+    const fixture = new ServerFixture();
+    const client = fixture.client();
     client.create(1, '/a', ONE);
-    bed.run();
+    fixture.run();
     client.replies();
-    bed.disk.isLogStuck = true;
+    fixture.disk.isLogStuck = true;
     client.setData(10, '/a', TWO);
     client.getData(11, '/a');
     ping(client);
@@ -60,10 +60,10 @@ describe('FIFO', () => {
     client.create(14, '/a');
     client.request(15, OpCode.sasl, (w) => w.bytes(ONE));
     client.getData(16, '/nowhere');
-    bed.run();
+    fixture.run();
     assert.deepEqual(client.replies(), []);
-    bed.disk.isLogStuck = false;
-    bed.run();
+    fixture.disk.isLogStuck = false;
+    fixture.run();
     const replies = client.replies();
     assert.deepEqual(
       replies.map(({ xid, err }) => [xid, err]),
@@ -85,29 +85,29 @@ describe('FIFO', () => {
   });
 
   it('answers a read immediately if nothing precedes it, with the last applied zxid', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
-    const other = bed.client();
+    const fixture = new ServerFixture();
+    const client = fixture.client();
+    const other = fixture.client();
     client.create(1, '/a', ONE);
-    bed.run();
-    bed.disk.isLogStuck = true;
+    fixture.run();
+    fixture.disk.isLogStuck = true;
     other.setData(1, '/a', TWO);
     client.replies();
     client.getData(2, '/a');
-    bed.run();
+    fixture.run();
     const [reply] = client.replies();
     assert.equal(dataOf(reply?.body ?? TWO), '01');
-    assert.equal(reply?.zxid, bed.server.state.lastProcessedZxid);
+    assert.equal(reply?.zxid, fixture.server.state.lastProcessedZxid);
   });
 
   it('gives replies to writes the zxid of their transaction, refused or not', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
-    const first = bed.server.state.lastProcessedZxid + 1;
+    const fixture = new ServerFixture();
+    const client = fixture.client();
+    const first = fixture.server.state.lastProcessedZxid + 1;
     client.create(1, '/a');
     client.create(2, '/a');
     client.create(3, '/b');
-    bed.run();
+    fixture.run();
     assert.deepEqual(
       client.replies().map(({ zxid, err }) => [zxid - first, err]),
       [
@@ -119,21 +119,21 @@ describe('FIFO', () => {
   });
 
   it('echoes xids unchanged, even duplicates', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
+    const fixture = new ServerFixture();
+    const client = fixture.client();
     for (const xid of [0, 7, 7, -8, 0x7fffffff, -0x80000000]) client.getData(xid, '/');
-    bed.run();
+    fixture.run();
     assert.deepEqual(client.xids(), [0, 7, 7, -8, 0x7fffffff, -0x80000000]);
   });
 });
 
 describe('ping', () => {
   it('is answered with xid -2 regardless of its own xid, and keeps the session alive', () => {
-    const bed = new ServerFixture();
-    const client = bed.client(4000);
+    const fixture = new ServerFixture();
+    const client = fixture.client(4000);
     for (let count = 0; count < 10; count++) {
       ping(client, count);
-      bed.pass(2000);
+      fixture.pass(2000);
     }
     assert.deepEqual(client.xids(), new Array(10).fill(-2));
     assert.equal(client.closed, '');
@@ -142,16 +142,16 @@ describe('ping', () => {
 
 describe('auth', () => {
   it('applies to later requests, but not to earlier ones', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
+    const fixture = new ServerFixture();
+    const client = fixture.client();
     const whoAmI = (xid: number): void => client.request(xid, OpCode.whoAmI);
-    bed.disk.isLogStuck = true;
+    fixture.disk.isLogStuck = true;
     client.create(1, '/a');
     whoAmI(2);
     auth(client, -4, 'digest', 'bob:bob');
     whoAmI(3);
-    bed.disk.isLogStuck = false;
-    bed.run();
+    fixture.disk.isLogStuck = false;
+    fixture.run();
     const replies = client.replies();
     assert.deepEqual(
       replies.map(({ xid }) => xid),
@@ -165,16 +165,16 @@ describe('auth', () => {
   });
 
   it('that fails closes the connection after earlier requests are answered', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
-    bed.disk.isLogStuck = true;
+    const fixture = new ServerFixture();
+    const client = fixture.client();
+    fixture.disk.isLogStuck = true;
     client.create(1, '/a');
     auth(client, 9, 'kerberos', 'x');
     client.getData(2, '/');
-    bed.run();
+    fixture.run();
     assert.equal(client.closed, '');
-    bed.disk.isLogStuck = false;
-    bed.run();
+    fixture.disk.isLogStuck = false;
+    fixture.run();
     assert.deepEqual(
       client.replies().map(({ xid, err, zxid }) => [xid, err, zxid === 0]),
       [
@@ -186,10 +186,10 @@ describe('auth', () => {
   });
 
   it('that cannot be decoded closes the connection silently', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
+    const fixture = new ServerFixture();
+    const client = fixture.client();
     client.request(-4, OpCode.auth, (w) => w.int(0));
-    bed.run();
+    fixture.run();
     assert.equal(client.closed, 'cut');
     assert.equal(client.raw().length, 0);
   });
@@ -200,15 +200,15 @@ describe('invalid requests', () => {
 
   for (const opcode of unknown) {
     it(`type ${opcode} is answered with UNIMPLEMENTED and zxid -1, then closed`, () => {
-      const bed = new ServerFixture();
-      const client = bed.client();
-      const before = bed.server.disk.lastLoggedZxid;
-      bed.disk.isLogStuck = true;
+      const fixture = new ServerFixture();
+      const client = fixture.client();
+      const before = fixture.server.disk.lastLoggedZxid;
+      fixture.disk.isLogStuck = true;
       client.create(1, '/a');
       client.request(2, opcode, (w) => w.int(0));
       client.getData(3, '/');
-      bed.disk.isLogStuck = false;
-      bed.run();
+      fixture.disk.isLogStuck = false;
+      fixture.run();
       assert.deepEqual(
         client.replies().map(({ xid, err, zxid }) => [xid, err, zxid === -1]),
         [
@@ -217,38 +217,38 @@ describe('invalid requests', () => {
         ],
       );
       assert.equal(client.closed, 'gently');
-      assert.equal(bed.server.disk.lastLoggedZxid, before + 1, 'only the create took a zxid');
+      assert.equal(fixture.server.disk.lastLoggedZxid, before + 1, 'only the create took a zxid');
     });
   }
 
   /** What a client gets for an operation that servers keep among themselves. */
-  function refusalOf(bed: ServerFixture, opcode: number, body: Body): void {
-    const client = bed.client();
-    const before = bed.server.disk.lastLoggedZxid;
+  function refusalOf(fixture: ServerFixture, opcode: number, body: Body): void {
+    const client = fixture.client();
+    const before = fixture.server.disk.lastLoggedZxid;
     client.request(1, opcode, body);
     client.getData(2, '/');
-    bed.run();
+    fixture.run();
     const replies = client.replies().map((reply) => [reply.xid, reply.err, reply.body.length]);
     assert.deepEqual(replies, [[1, 'UNIMPLEMENTED', 0]]);
     assert.equal(client.closed, 'gently');
-    assert.equal(bed.server.disk.lastLoggedZxid, before, 'it takes no zxid');
+    assert.equal(fixture.server.disk.lastLoggedZxid, before, 'it takes no zxid');
   }
 
   it('trap 29: clients cannot delete a znode with deleteContainer, which checks no ACL', () => {
-    const bed = new ServerFixture();
-    const owner = bed.client();
+    const fixture = new ServerFixture();
+    const owner = fixture.client();
     owner.create(1, '/p');
     owner.request(2, OpCode.createContainer, createBody('/c'));
-    bed.run();
+    fixture.run();
     owner.replies();
-    for (const path of ['/p', '/c']) refusalOf(bed, OpCode.deleteContainer, pathBody(path));
+    for (const path of ['/p', '/c']) refusalOf(fixture, OpCode.deleteContainer, pathBody(path));
     owner.request(3, OpCode.multi, (w) => {
       writeMultiHeader(w, { type: OpCode.deleteContainer, done: false, err: -1 });
       w.string('/c');
       writeMultiEnd(w);
     });
     for (const path of ['/p', '/c']) owner.getData(4, path);
-    bed.run();
+    fixture.run();
     assert.deepEqual(
       owner.replies().map(({ err }) => err),
       ['MARSHALLINGERROR', 'OK', 'OK'],
@@ -256,20 +256,20 @@ describe('invalid requests', () => {
   });
 
   it('trap 30: createSession after the handshake gets no second ConnectResponse', () => {
-    const bed = new ServerFixture();
-    const before = bed.server.state.database.sessions.size;
-    refusalOf(bed, OpCode.createSession, (w) => w.int(10_000));
-    assert.equal(bed.server.state.database.sessions.size, before + 1, 'that of the handshake');
+    const fixture = new ServerFixture();
+    const before = fixture.server.state.database.sessions.size;
+    refusalOf(fixture, OpCode.createSession, (w) => w.int(10_000));
+    assert.equal(fixture.server.state.database.sessions.size, before + 1, 'that of the handshake');
   });
 
   it('an undecodable write consumes no zxid and keeps its connection open', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
-    const before = bed.server.disk.lastLoggedZxid;
+    const fixture = new ServerFixture();
+    const client = fixture.client();
+    const before = fixture.server.disk.lastLoggedZxid;
     client.request(1, OpCode.create, (w) => w.int(100));
     sync(client, 2, null);
     ping(client);
-    bed.run();
+    fixture.run();
     assert.deepEqual(
       client.replies().map(({ xid, err }) => [xid, err]),
       [
@@ -278,25 +278,25 @@ describe('invalid requests', () => {
         [-2, 'OK'],
       ],
     );
-    assert.equal(bed.server.disk.lastLoggedZxid, before);
+    assert.equal(fixture.server.disk.lastLoggedZxid, before);
     assert.equal(client.closed, '');
   });
 
   it('a sync echoes its path as text, whatever bytes were sent', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
+    const fixture = new ServerFixture();
+    const client = fixture.client();
     client.request(1, OpCode.sync, (w) => w.bytes(Uint8Array.of(0x2f, 0xff)));
-    bed.run();
+    fixture.run();
     const replies = client.replies().map(({ body }) => bytesToHex(body));
     assert.deepEqual(replies, ['000000042fefbfbd']);
   });
 
   it('a frame too short for a header closes the connection silently', () => {
     for (const length of [0, 4, 7]) {
-      const bed = new ServerFixture();
-      const client = bed.client();
+      const fixture = new ServerFixture();
+      const client = fixture.client();
       client.sendRaw(Uint8Array.from([0, 0, 0, length, ...new Array(length).fill(0)]));
-      bed.run();
+      fixture.run();
       assert.equal(client.closed, 'cut');
       assert.equal(client.raw().length, 0);
     }
@@ -310,14 +310,14 @@ describe('invalid requests', () => {
       [0x72756f6b, 'cut'],
     ];
     for (const [length, closed] of rows) {
-      const bed = new ServerFixture({ juteMaxBufferBytes: 1000 });
-      const client = bed.client();
+      const fixture = new ServerFixture({ juteMaxBufferBytes: 1000 });
+      const client = fixture.client();
       const bytes = new Uint8Array(4 + 1000);
       const view = new DataView(bytes.buffer);
       view.setInt32(0, length);
       view.setInt32(8, OpCode.getData);
       client.sendRaw(bytes);
-      bed.run();
+      fixture.run();
       assert.equal(client.closed, closed);
       assert.equal(client.replies().length, closed === '' ? 1 : 0);
     }
@@ -326,14 +326,14 @@ describe('invalid requests', () => {
 
 describe('closeSession', () => {
   it('is answered after all earlier requests, and then the connection is closed', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
+    const fixture = new ServerFixture();
+    const client = fixture.client();
     client.create(1, '/e', null, 1);
     client.getData(2, '/e');
     client.request(3, OpCode.closeSession);
     client.create(4, '/late');
     ping(client);
-    bed.run();
+    fixture.run();
     assert.deepEqual(
       client.replies().map(({ xid, err, body }) => [xid, err, body.length > 0]),
       [
@@ -343,10 +343,10 @@ describe('closeSession', () => {
       ],
     );
     assert.equal(client.closed, 'gently');
-    const other = bed.client();
+    const other = fixture.client();
     other.getData(1, '/e');
     other.getData(2, '/late');
-    bed.run();
+    fixture.run();
     assert.deepEqual(
       other.replies().map(({ err }) => err),
       ['NONODE', 'NONODE'],
@@ -356,24 +356,24 @@ describe('closeSession', () => {
 
 describe('a session that another connection has taken over', () => {
   it('completes its pending writes without sending replies', () => {
-    const bed = new ServerFixture();
-    const first = bed.connect();
+    const fixture = new ServerFixture();
+    const first = fixture.connect();
     const session = first.handshake();
-    bed.disk.isLogStuck = true;
+    fixture.disk.isLogStuck = true;
     first.create(1, '/a');
-    bed.run();
-    const second = bed.connect();
+    fixture.run();
+    const second = fixture.connect();
     second.greet({ session });
-    bed.disk.isLogStuck = false;
-    bed.run();
+    fixture.disk.isLogStuck = false;
+    fixture.run();
     assert.equal(first.closed, 'cut');
     second.frames();
     second.getData(1, '/a');
-    bed.run();
+    fixture.run();
     assert.deepEqual(
       second.replies().map(({ err }) => err),
       [errorName(ErrorCode.OK)],
     );
-    assert.equal(bed.server.stats.outstandingRequests, 0);
+    assert.equal(fixture.server.stats.outstandingRequests, 0);
   });
 });

@@ -7,10 +7,10 @@ import type { Greeting } from '../fixture-client.test-kit.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 /** What becomes of a client that nobody serves. */
-function answerTo(bed: ServerFixture, greeting: Greeting): string {
-  const client = bed.connect();
+function answerTo(fixture: ServerFixture, greeting: Greeting): string {
+  const client = fixture.connect();
   client.greet(greeting);
-  bed.run();
+  fixture.run();
   const response = client.response();
   if (response === null) return client.closed;
   return response.timeoutMs === 0 ? 'expired' : 'served';
@@ -18,26 +18,26 @@ function answerTo(bed: ServerFixture, greeting: Greeting): string {
 
 describe('a standalone server that has lost its data', () => {
   it('expires a session that has seen a later zxid of a standalone server', () => {
-    const bed = new ServerFixture();
+    const fixture = new ServerFixture();
     const session = new ServerFixture({ sid: 2 }).connect().handshake();
-    const last = bed.server.state.lastProcessedZxid;
-    assert.equal(answerTo(bed, { session, lastZxidSeen: last + 1 }), 'expired');
+    const last = fixture.server.state.lastProcessedZxid;
+    assert.equal(answerTo(fixture, { session, lastZxidSeen: last + 1 }), 'expired');
   });
 
   it('expires a session of an ensemble once it has been unserved for its timeout', () => {
-    const bed = new ServerFixture();
+    const fixture = new ServerFixture();
     const session = new ServerFixture({ sid: 2 }).connect().handshake();
     const greeting = { session, lastZxidSeen: makeZxid(3, 9), timeoutMs: 10_000 };
     const tryFor = (ms: number): string[] => {
       const answers = new Set<string>();
-      for (const endMs = bed.nowMs + ms; bed.nowMs < endMs; bed.pass(1000)) {
-        answers.add(answerTo(bed, greeting));
+      for (const endMs = fixture.nowMs + ms; fixture.nowMs < endMs; fixture.pass(1000)) {
+        answers.add(answerTo(fixture, greeting));
       }
       return [...answers];
     };
     assert.deepEqual(tryFor(9000), ['cut']);
     // Another server has it, perhaps.
-    bed.pass(10_500);
+    fixture.pass(10_500);
     assert.deepEqual(tryFor(10_000), ['cut']);
     assert.deepEqual(tryFor(2000), ['cut', 'expired']);
   });

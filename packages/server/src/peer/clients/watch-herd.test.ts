@@ -23,35 +23,35 @@ const DATA = new Uint8Array(3);
 const U_P = `u:${createHash('sha1').update('u:p').digest('base64')}`;
 
 interface Herd {
-  readonly bed: ServerFixture;
+  readonly fixture: ServerFixture;
   readonly writer: FixtureClient;
   readonly herd: readonly FixtureClient[];
 }
 
 /** Many clients that watch the data of /a. */
 function herdOf(count = COUNT): Herd {
-  const bed = new ServerFixture({ maxClientCnxns: 0, maxSessionTimeoutMs: 1_000_000 });
-  const writer = bed.client(1_000_000);
+  const fixture = new ServerFixture({ maxClientCnxns: 0, maxSessionTimeoutMs: 1_000_000 });
+  const writer = fixture.client(1_000_000);
   writer.create(1, '/a');
-  bed.run();
+  fixture.run();
   writer.replies();
-  const herd = Array.from({ length: count }, () => bed.connect());
+  const herd = Array.from({ length: count }, () => fixture.connect());
   for (const client of herd) client.greet({ timeoutMs: 1_000_000 });
-  bed.run();
+  fixture.run();
   for (const client of herd) {
     client.response();
     client.getData(1, '/a', true);
   }
-  bed.run();
+  fixture.run();
   for (const client of herd) assert.deepEqual(client.xids(), [1]);
-  return { bed, writer, herd };
+  return { fixture, writer, herd };
 }
 
 /** The change is applied, and the first turn of telling is over. */
-function change({ bed, writer }: Herd): void {
+function change({ fixture, writer }: Herd): void {
   writer.setData(2, '/a', DATA);
   for (let turn = 0; turn < 10; turn++) {
-    bed.turn();
+    fixture.turn();
     if (writer.xids().length > 0) return;
   }
   assert.fail('The change is not made');
@@ -80,14 +80,14 @@ describe('a herd of watchers', () => {
     let last = first;
     let turns = 0;
     while (last < COUNT && turns++ < 50) {
-      scene.bed.turn();
+      scene.fixture.turn();
       const told = toldCount(scene);
       assert.ok(told - last <= first + 1, `${told - last} in one turn`);
       last = told;
     }
-    scene.bed.run();
+    scene.fixture.run();
     for (const client of scene.herd) assert.deepEqual(eventsOf(client.replies()), ['3 /a']);
-    assert.equal(scene.bed.server.state.database.watches.pathCount, 0);
+    assert.equal(scene.fixture.server.state.database.watches.pathCount, 0);
   });
 
   it('is notified of the change before the reply to any request', () => {
@@ -103,13 +103,13 @@ describe('a herd of watchers', () => {
     pinger.request(-2, OpCode.ping);
     creator.create(8, '/b');
     rearmer.getData(9, '/a', true);
-    scene.bed.run();
+    scene.fixture.run();
     assert.deepEqual(heard(reader), ['3 /a', '7']);
     assert.deepEqual(heard(pinger), ['3 /a', '-2']);
     assert.deepEqual(heard(creator), ['3 /a', '8']);
     assert.deepEqual(heard(rearmer), ['3 /a', '9']);
     scene.writer.setData(3, '/a', DATA);
-    scene.bed.run();
+    scene.fixture.run();
     assert.deepEqual(heard(rearmer), ['3 /a'], 'the new watch fires for the next change');
     assert.deepEqual(heard(reader), []);
   });
@@ -122,12 +122,12 @@ describe('a herd of watchers', () => {
     let turns = 0;
     for (; last < COUNT; turns++) {
       assert.ok(turns < COUNT, 'each turn tells somebody');
-      scene.bed.turn();
+      scene.fixture.turn();
       const told = toldCount(scene);
       assert.ok(told - last < COUNT / 10, `${told - last} in one turn`);
       last = told;
     }
-    scene.bed.run();
+    scene.fixture.run();
     for (const client of scene.herd) assert.deepEqual(heard(client), ['3 /a', '-2']);
   });
 
@@ -135,22 +135,22 @@ describe('a herd of watchers', () => {
     const scene = herdOf();
     change(scene);
     for (const client of scene.herd) client.request(2, OpCode.closeSession);
-    scene.bed.turn();
+    scene.fixture.turn();
     for (const client of scene.herd) client.hangUp();
-    scene.bed.run();
-    const { sessions } = scene.bed.server.state.database;
+    scene.fixture.run();
+    const { sessions } = scene.fixture.server.state.database;
     assert.equal(sessions.size, 1, 'only that of the writer is left');
   });
 
   it('is notified of the change before deferred replies', () => {
     const scene = herdOf();
-    const { bed } = scene;
+    const { fixture } = scene;
     const waiting = scene.herd.at(-1) as FixtureClient;
     scene.writer.setData(2, '/a', DATA);
-    bed.turn();
+    fixture.turn();
     // Behind its own write, a read and a setWatches wait for their turn.
     waiting.create(5, '/w');
-    bed.turn();
+    fixture.turn();
     waiting.getData(6, '/a');
     waiting.request(7, OpCode.setWatches, (w) => {
       w.zxid(0);
@@ -159,49 +159,49 @@ describe('a herd of watchers', () => {
       w.int(0);
       w.int(0);
     });
-    bed.run();
+    fixture.run();
     assert.deepEqual(heard(waiting), ['3 /a', '5', '6', '3 /a', '7']);
   });
 
   it('is authorized with the identities that it had at the time of the change', () => {
     const scene = herdOf();
-    const { bed, writer } = scene;
+    const { fixture, writer } = scene;
     writer.request(3, OpCode.setACL, (w) => {
       w.string('/a');
       writeAclVector(w, [{ perms: Perms.ALL, scheme: 'digest', id: U_P }]);
       w.int(-1);
     });
     authenticate(writer, 4);
-    bed.run();
+    fixture.run();
     writer.replies();
     const [early, late] = scene.herd.slice(-2) as [FixtureClient, FixtureClient];
     authenticate(early, 5);
-    bed.run();
+    fixture.run();
     early.replies();
     change(scene);
     authenticate(late, 6);
-    bed.run();
+    fixture.run();
     assert.deepEqual(heard(early), ['3 /a']);
     assert.deepEqual(heard(late), ['6'], 'it was nobody then, and its watch is used up');
     writer.setData(9, '/a', DATA);
-    bed.run();
+    fixture.run();
     assert.deepEqual(heard(late), []);
   });
 
   it('gets the events of one transaction, and of the next, in order and together', () => {
     const scene = herdOf();
-    const { bed, writer } = scene;
+    const { fixture, writer } = scene;
     for (const client of scene.herd) {
       client.request(2, OpCode.addWatch, (w) => {
         w.string('/');
         w.int(1);
       });
     }
-    bed.run();
+    fixture.run();
     for (const client of scene.herd) client.replies();
     for (let xid = 10; xid < 15; xid++) writer.create(xid, `/n${xid}`);
     writer.setData(15, '/a', DATA);
-    bed.run();
+    fixture.run();
     const wanted = [...[10, 11, 12, 13, 14].map((xid) => `1 /n${xid}`), '3 /a'];
     for (const client of scene.herd) assert.deepEqual(heard(client), wanted);
   });
@@ -210,13 +210,13 @@ describe('a herd of watchers', () => {
     const scene = herdOf();
     change(scene);
     for (const client of scene.herd.slice(100, 300)) client.hangUp();
-    scene.bed.run();
+    scene.fixture.run();
     for (const client of [...scene.herd.slice(0, 100), ...scene.herd.slice(300)]) {
       assert.deepEqual(heard(client), ['3 /a']);
     }
-    const late = scene.bed.client();
+    const late = scene.fixture.client();
     late.getData(1, '/a', true);
-    scene.bed.run();
+    scene.fixture.run();
     assert.deepEqual(heard(late), ['1']);
   });
 });

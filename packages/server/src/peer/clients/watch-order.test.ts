@@ -58,14 +58,14 @@ const READS = [
 describe('watches', () => {
   it('trap 46: notify the writer before its own reply', () => {
     for (const [opcode, body, told] of OWN_WRITES) {
-      const bed = new ServerFixture();
-      const client = bed.client();
+      const fixture = new ServerFixture();
+      const client = fixture.client();
       client.create(1, '/a', ONE);
       client.create(2, '/e', null, 1);
       client.request(3, OpCode.getChildren, pathWatchBody('/', true));
       client.request(4, OpCode.addWatch, pathVersionBody('/', AddWatchMode.PERSISTENT_RECURSIVE));
       client.request(5, opcode, body);
-      bed.run();
+      fixture.run();
       const replies = client.replies().slice(4);
       assert.deepEqual(eventsOf(replies), told, opName(opcode));
       assert.deepEqual([replies.length, replies.at(-1)?.xid], [told.length + 1, 5]);
@@ -75,19 +75,19 @@ describe('watches', () => {
 
   it('trap 46: notify a reader before it can see the change', () => {
     for (const opcode of READS) {
-      const bed = new ServerFixture();
-      const [reader, writer] = [bed.client(), bed.client()];
+      const fixture = new ServerFixture();
+      const [reader, writer] = [fixture.client(), fixture.client()];
       writer.create(1, '/a', ONE);
-      bed.run();
+      fixture.run();
       reader.getData(1, '/a', true);
-      bed.run();
+      fixture.run();
       writer.setData(2, '/a', TWO);
       // It asks in every turn that the write takes.
       for (let xid = 2; xid < 2 + TURNS_MAX; xid++) {
         reader.request(xid, opcode, opcode === OpCode.sync ? pathBody('/a') : pathWatchBody('/a'));
-        bed.turn();
+        fixture.turn();
       }
-      bed.run();
+      fixture.run();
       const replies = reader.replies();
       const told = replies.findIndex(({ xid }) => xid === -1);
       const zxid = replies[told]?.zxid ?? assert.fail('It is not told');
@@ -99,10 +99,10 @@ describe('watches', () => {
 
   it('trap 46: restored by a late setWatches fire before its reply', () => {
     for (const opcode of [OpCode.setWatches, OpCode.setWatches2]) {
-      const bed = new ServerFixture();
-      const client = bed.client();
+      const fixture = new ServerFixture();
+      const client = fixture.client();
       client.create(1, '/a');
-      bed.run();
+      fixture.run();
       client.request(-8, opcode, (w) => {
         w.zxid(0);
         const lists = [['/a', '/gone'], ['/a'], [], [], []];
@@ -111,7 +111,7 @@ describe('watches', () => {
           for (const path of paths) w.string(path);
         }
       });
-      bed.run();
+      fixture.run();
       const replies = client.replies().slice(1);
       assert.deepEqual(eventsOf(replies), ['3 /a', '2 /gone', '1 /a']);
       assert.deepEqual(
@@ -127,15 +127,15 @@ describe('watches', () => {
   });
 
   it('trap 44: end with their connection', () => {
-    const bed = new ServerFixture();
-    const [watcher, writer] = [bed.client(), bed.client()];
+    const fixture = new ServerFixture();
+    const [watcher, writer] = [fixture.client(), fixture.client()];
     writer.create(1, '/a');
-    bed.run();
+    fixture.run();
     watcher.getData(1, '/a', true);
-    bed.run();
-    assert.equal(bed.view.watchCount, 1);
+    fixture.run();
+    assert.equal(fixture.view.watchCount, 1);
     watcher.hangUp();
-    assert.equal(bed.view.watchCount, 0);
+    assert.equal(fixture.view.watchCount, 0);
   });
 });
 
@@ -184,16 +184,16 @@ describe('a read that sets a watch', () => {
         };
         for (let turns = 0; turns <= TURNS_MAX; turns++) {
           for (const readerIsFirst of [true, false]) {
-            const bed = new ServerFixture();
-            const [reader, writer] = [bed.client(), bed.client()];
+            const fixture = new ServerFixture();
+            const [reader, writer] = [fixture.client(), fixture.client()];
             writer.create(1, '/a', ONE);
-            bed.run();
+            fixture.run();
             if (readerIsFirst) read(reader);
             else change(writer);
-            for (let count = 0; count < turns; count++) bed.turn();
+            for (let count = 0; count < turns; count++) fixture.turn();
             if (readerIsFirst) change(writer);
             else read(reader);
-            bed.run();
+            fixture.run();
             const replies = reader.replies();
             const at = replies.findIndex(({ xid }) => xid === 9);
             const told = replies.findIndex(({ xid }) => xid === -1);
@@ -214,13 +214,13 @@ describe('a read that sets a watch', () => {
 
   it('trap 45: setWatches reports a change or sets the watch, for any timing', () => {
     for (let turns = 0; turns <= TURNS_MAX; turns++) {
-      const bed = new ServerFixture();
-      const [watcher, writer] = [bed.client(), bed.client()];
+      const fixture = new ServerFixture();
+      const [watcher, writer] = [fixture.client(), fixture.client()];
       writer.create(1, '/a', ONE);
-      bed.run();
-      const seen = bed.server.state.lastProcessedZxid;
+      fixture.run();
+      const seen = fixture.server.state.lastProcessedZxid;
       writer.setData(2, '/a', TWO);
-      for (let count = 0; count < turns; count++) bed.turn();
+      for (let count = 0; count < turns; count++) fixture.turn();
       watcher.request(7, OpCode.setWatches, (w) => {
         w.zxid(seen);
         w.int(1);
@@ -228,7 +228,7 @@ describe('a read that sets a watch', () => {
         w.int(0);
         w.int(0);
       });
-      bed.run();
+      fixture.run();
       const events = watcher.replies().filter(({ xid }) => xid === ZXID_NONE);
       assert.deepEqual(eventsOf(events), ['3 /a'], `${turns} turns between`);
     }

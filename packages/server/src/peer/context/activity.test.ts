@@ -14,28 +14,28 @@ import { Activity, WINDOW_MS } from './activity.ts';
 const SOURCE = { remoteHost: '10.0.0.9', remotePort: 1, identities: [] };
 
 /** One window with a client that reads a large znode, and one that polls and creates. */
-function busyBed(...words: string[]) {
-  const bed = new ReportFixture({ fourLetterWords: new Set(words) });
-  const [reader, poller] = [bed.client(), bed.client()];
-  bed.authenticate(reader, 'digest', 'alice:password');
+function busyFixture(...words: string[]) {
+  const fixture = new ReportFixture({ fourLetterWords: new Set(words) });
+  const [reader, poller] = [fixture.client(), fixture.client()];
+  fixture.authenticate(reader, 'digest', 'alice:password');
   reader.create(1, '/secret', new Uint8Array(50_000));
-  bed.run();
-  bed.stall(WINDOW_MS);
+  fixture.run();
+  fixture.stall(WINDOW_MS);
   for (let xid = 1; xid <= 10; xid++) reader.getData(xid, '/secret');
-  bed.run();
+  fixture.run();
   for (let xid = 1; xid <= 100; xid++) poller.getData(xid, '/missing\u001b[2J');
   for (let xid = 1; xid <= 20; xid++) poller.create(xid, `/secret/n${xid}`);
   const check = { type: OpCode.check, request: { path: '/checked', version: -1 } } as const;
   poller.request(1, OpCode.multi, (w) => writeMultiRequest(w, [check]));
-  bed.run();
-  bed.stall(WINDOW_MS);
-  return { bed, reader, poller };
+  fixture.run();
+  fixture.stall(WINDOW_MS);
+  return { fixture, reader, poller };
 }
 
 describe('topp', () => {
   it('shows the rates of hosts, clients and paths in the last window', () => {
-    const { bed, reader, poller } = busyBed('topp');
-    const { clients, paths, hosts, total } = JSON.parse(bed.word('topp')) as ActivityReport;
+    const { fixture, reader, poller } = busyFixture('topp');
+    const { clients, paths, hosts, total } = JSON.parse(fixture.word('topp')) as ActivityReport;
     assert.deepEqual(
       clients.map((row) => [`/${row.address}`, row.user, row.operation, row.requests]),
       [
@@ -56,28 +56,28 @@ describe('topp', () => {
     assert.equal(paths[2]?.requestBytes, 5 * (4 + 8 + 11 + 1));
     assert.equal(paths[2]?.replyBytes, 5 * (4 + 16 + 50_004 + 68));
     assert.deepEqual(hosts, [{ host: '10.0.0.1', ...total }]);
-    bed.stall(WINDOW_MS);
-    assert.deepEqual((JSON.parse(bed.word('topp')) as ActivityReport).clients, []);
+    fixture.stall(WINDOW_MS);
+    assert.deepEqual((JSON.parse(fixture.word('topp')) as ActivityReport).clients, []);
   });
 
   it('must be named in the whitelist, and topc shows no path or user', () => {
-    const { bed } = busyBed('*');
-    assert.match(bed.word('topp'), /^topp is not executed/);
-    const text = bed.word('topc');
+    const { fixture } = busyFixture('*');
+    assert.match(fixture.word('topp'), /^topp is not executed/);
+    const text = fixture.word('topc');
     assert.doesNotMatch(text, /secret|missing|checked|alice/);
     const { paths } = JSON.parse(text) as ActivityReport;
     assert.deepEqual(
       paths.map(({ operation, requests }) => `${operation} ${requests}`),
       ['getData 55', 'create 10', 'multi 0.5'],
     );
-    assert.match(busyBed().bed.word('topc'), /^topc is not executed/);
+    assert.match(busyFixture().fixture.word('topc'), /^topc is not executed/);
   });
 
   it('shows no session id and no credentials', () => {
-    const { bed, reader } = busyBed('topp');
-    bed.authenticate(reader, 'digest', '/bob:password');
-    bed.stall(WINDOW_MS);
-    const text = bed.word('topp');
+    const { fixture, reader } = busyFixture('topp');
+    fixture.authenticate(reader, 'digest', '/bob:password');
+    fixture.stall(WINDOW_MS);
+    const text = fixture.word('topp');
     assert.match(text, /"auth"/);
     assert.doesNotMatch(text, /password|alice:|bob|0x|session/i);
   });

@@ -38,28 +38,28 @@ describe('a server that receives the wrong protocol', () => {
   ] as const;
   for (const [protocol, bytes, says] of rows) {
     it(`logs ${protocol} at the client port, and closes the connection`, () => {
-      const bed = new MemberFixture({ ensemble: configOf({}).ensemble });
+      const fixture = new MemberFixture({ ensemble: configOf({}).ensemble });
       for (let count = 0; count < 3; count++) {
-        const client = bed.connect('10.0.0.7');
-        bed.onClientBytes(client.connection.id, bytes);
-        bed.run();
+        const client = fixture.connect('10.0.0.7');
+        fixture.onClientBytes(client.connection.id, bytes);
+        fixture.run();
         assert.ok(client.connection.destroy || client.connection.closeAfterFlush);
       }
-      assert.equal(bed.says().filter((line) => says.test(line)).length, 1);
-      assert.equal(bed.says().filter((line) => /Len error/.test(line)).length, 0);
+      assert.equal(fixture.says().filter((line) => says.test(line)).length, 1);
+      assert.equal(fixture.says().filter((line) => /Len error/.test(line)).length, 0);
     });
   }
 
   for (const kind of ['quorum', 'election'] as const) {
     it(`logs both protocols at the ${kind} port`, () => {
-      const bed = new MemberFixture();
-      bed.run();
+      const fixture = new MemberFixture();
+      fixture.run();
       for (const bytes of [CLIENT_HELLO, REQUEST, REQUEST]) {
-        const { id } = bed.peer.onLinkOpen(kind, '10.0.0.7', 40_000);
-        bed.peer.onLinkBytes(id, bytes, 0, bytes.length);
-        bed.run();
+        const { id } = fixture.peer.onLinkOpen(kind, '10.0.0.7', 40_000);
+        fixture.peer.onLinkBytes(id, bytes, 0, bytes.length);
+        fixture.run();
       }
-      const said = bed.says().filter((line) => line.includes(`at the ${kind} port`));
+      const said = fixture.says().filter((line) => line.includes(`at the ${kind} port`));
       assert.equal(said.length, 2);
       assert.match(said[0] ?? '', /speaks TLS .*sslQuorum/);
     });

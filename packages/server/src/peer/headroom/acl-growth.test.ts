@@ -42,14 +42,14 @@ const setAcl = (path: string, acl: Acl[]): Op => [
 const replace = (path: string, acl: Acl[]): Op => multi(erase(path), createWith(path, acl));
 
 function fullMemory(identityCount: number): HeadroomFixture {
-  const bed = new HeadroomFixture();
-  bed.user.connection.identities = Array.from({ length: identityCount }, (_, at) => {
+  const fixture = new HeadroomFixture();
+  fixture.user.connection.identities = Array.from({ length: identityCount }, (_, at) => {
     return { scheme: 'digest', id: `user${at}:${'x'.repeat(28)}` };
   });
-  assert.equal(bed.ask(createWith('/guarded', hosts(5))), 'OK');
-  bed.setLimit(32 * MIB);
-  bed.repeat((index) => create(`/fill${index}`, 50_000));
-  return bed;
+  assert.equal(fixture.ask(createWith('/guarded', hosts(5))), 'OK');
+  fixture.setLimit(32 * MIB);
+  fixture.repeat((index) => create(`/fill${index}`, 50_000));
+  return fixture;
 }
 
 const CASES: readonly (readonly [string, identities: number, Op, expected: string])[] = [
@@ -71,15 +71,15 @@ for (const [name, identityCount, op, expected] of CASES) {
 }
 
 it('without a reserve, a multi may not replace one znode with another, but may free data', () => {
-  const bed = fullMemory(0);
-  bed.repeat((index) => createWith(`/c${index}`, hosts(15, index), CreateMode.CONTAINER));
-  assert.equal(bed.ask(multi(erase('/large'), create('/new', 500))), REFUSED);
-  assert.equal(bed.ask(multi(set('/large', 5), erase('/small'))), 'OK');
+  const fixture = fullMemory(0);
+  fixture.repeat((index) => createWith(`/c${index}`, hosts(15, index), CreateMode.CONTAINER));
+  assert.equal(fixture.ask(multi(erase('/large'), create('/new', 500))), REFUSED);
+  assert.equal(fixture.ask(multi(set('/large', 5), erase('/small'))), 'OK');
 });
 
 it('the cost of a transaction covers the memory of its ACL entries', () => {
-  const bed = new HeadroomFixture();
-  const { headroom } = bed.server;
+  const fixture = new HeadroomFixture();
+  const { headroom } = fixture.server;
   const ops = [
     createWith('/a', hosts(500, 1)),
     setAcl('/a', hosts(900, 2)),
@@ -87,20 +87,20 @@ it('the cost of a transaction covers the memory of its ACL entries', () => {
   ];
   for (const op of ops) {
     const [cost, used] = [headroom.appliedCost, headroom.memory.usedBytes];
-    assert.equal(bed.ask(op), 'OK');
-    bed.pass(200);
+    assert.equal(fixture.ask(op), 'OK');
+    fixture.pass(200);
     assert.ok(headroom.appliedCost - cost > 0.8 * (headroom.memory.usedBytes - used));
   }
 });
 
 it('a burst of writes in flight stops at its share of the reserve on disk', () => {
-  const bed = new HeadroomFixture();
-  bed.setFree(64 * MIB + 100_000);
+  const fixture = new HeadroomFixture();
+  fixture.setFree(64 * MIB + 100_000);
   for (let xid = 100; xid < 400; xid++) {
-    bed.user.request(xid, ...create(`/e${xid}`, 1900, CreateMode.EPHEMERAL));
+    fixture.user.request(xid, ...create(`/e${xid}`, 1900, CreateMode.EPHEMERAL));
   }
-  bed.run();
-  const servedCount = bed.user
+  fixture.run();
+  const servedCount = fixture.user
     .replies()
     .filter(({ xid, err }) => xid >= 100 && err === 'OK').length;
   assert.ok(servedCount > 30 && servedCount < 60, `${servedCount} were served, expected 50`);

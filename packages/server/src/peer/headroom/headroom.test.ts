@@ -48,28 +48,28 @@ describe('a full disk', () => {
   for (const [name, op, refusedAtMib] of WRITES) {
     it(`refuses ${name} ${refusedAtMib === 0 ? 'never' : `at ${refusedAtMib} MiB`}`, () => {
       for (const freeMib of [300, 250, 100, 50]) {
-        const bed = new HeadroomFixture();
-        bed.setFree(freeMib * MIB);
-        assert.equal(bed.ask(op) === REFUSED, freeMib <= refusedAtMib, `at ${freeMib} MiB`);
+        const fixture = new HeadroomFixture();
+        fixture.setFree(freeMib * MIB);
+        assert.equal(fixture.ask(op) === REFUSED, freeMib <= refusedAtMib, `at ${freeMib} MiB`);
       }
     });
   }
 
   it('L1: logs no refusal, opens sessions, and accepts writes once there is space', () => {
-    const bed = new HeadroomFixture();
-    bed.setFree(100 * MIB);
-    const other = bed.client();
-    const { lastLoggedZxid } = bed.server.disk;
+    const fixture = new HeadroomFixture();
+    fixture.setFree(100 * MIB);
+    const other = fixture.client();
+    const { lastLoggedZxid } = fixture.server.disk;
     for (const op of [create('/a'), multi(create('/a'), create('/b'))]) {
-      assert.equal(bed.ask(op, other), REFUSED);
+      assert.equal(fixture.ask(op, other), REFUSED);
     }
-    assert.equal(bed.server.disk.lastLoggedZxid, lastLoggedZxid);
-    assert.equal(bed.server.headroom.refusedWriteCount, 2);
-    bed.setFree(300 * MIB);
-    assert.equal(bed.ask(create('/a')), REFUSED);
-    bed.setFree(330 * MIB);
-    assert.equal(bed.ask(create('/a')), 'OK');
-    assert.equal(bed.server.headroom.disk.level, Level.LOW);
+    assert.equal(fixture.server.disk.lastLoggedZxid, lastLoggedZxid);
+    assert.equal(fixture.server.headroom.refusedWriteCount, 2);
+    fixture.setFree(300 * MIB);
+    assert.equal(fixture.ask(create('/a')), REFUSED);
+    fixture.setFree(330 * MIB);
+    assert.equal(fixture.ask(create('/a')), 'OK');
+    assert.equal(fixture.server.headroom.disk.level, Level.LOW);
   });
 
   it('reserves space for deletes, and refuses them too before the log fails', () => {
@@ -94,42 +94,46 @@ describe('a full disk', () => {
   });
 
   it('stops logging the retries of a delete that fails, and still serves one that succeeds', () => {
-    const bed = new HeadroomFixture();
-    bed.ask(create('/small/child'));
-    bed.setFree(100 * MIB);
+    const fixture = new HeadroomFixture();
+    fixture.ask(create('/small/child'));
+    fixture.setFree(100 * MIB);
     assert.equal(
-      bed.repeat(() => erase('/small')),
+      fixture.repeat(() => erase('/small')),
       FAILURES_MAX + 1,
     );
-    assert.equal(bed.ask(erase('/large'), bed.client()), 'OK');
-    bed.pass(1000);
-    assert.deepEqual([bed.ask(erase('/small/child')), bed.ask(erase('/small'))], ['OK', 'OK']);
+    assert.equal(fixture.ask(erase('/large'), fixture.client()), 'OK');
+    fixture.pass(1000);
+    assert.deepEqual(
+      [fixture.ask(erase('/small/child')), fixture.ask(erase('/small'))],
+      ['OK', 'OK'],
+    );
   });
 
   it('limits the bytes of large failing multis, per connection and in total', () => {
-    const bed = new HeadroomFixture({ maxClientCnxns: 0 });
+    const fixture = new HeadroomFixture({ maxClientCnxns: 0 });
     const names = Array.from({ length: 500 }, (_, index) => `/${'n'.repeat(1000)}${index}`);
-    for (const op of [create('/small/child'), ...names.map((name) => create(name))]) bed.ask(op);
+    for (const op of [create('/small/child'), ...names.map((name) => create(name))])
+      fixture.ask(op);
     const failing = multi(erase('/small'), ...names.map(erase));
-    bed.setFree(200 * MIB);
-    assert.deepEqual([bed.ask(failing), bed.ask(failing)], ['FAILED', REFUSED]);
+    fixture.setFree(200 * MIB);
+    assert.deepEqual([fixture.ask(failing), fixture.ask(failing)], ['FAILED', REFUSED]);
     let count = 1;
-    while (count < 1000 && bed.ask(failing, bed.client()) !== REFUSED) count++;
+    while (count < 1000 && fixture.ask(failing, fixture.client()) !== REFUSED) count++;
     assert.ok(count > 50 && count < 70, `${count} failures of 500 kB, expected 32 MiB`);
-    assert.equal(bed.ask(erase('/large')), 'OK');
-    bed.setFree(GIB);
-    assert.equal(bed.ask(failing), 'FAILED');
+    assert.equal(fixture.ask(erase('/large')), 'OK');
+    fixture.setFree(GIB);
+    assert.equal(fixture.ask(failing), 'FAILED');
   });
 
   it('does not count a logged refusal against the deletes of a client', () => {
-    const bed = new HeadroomFixture({ autopurgeIntervalMs: 3_600_000 });
+    const fixture = new HeadroomFixture({ autopurgeIntervalMs: 3_600_000 });
     const name = `/${'n'.repeat(3000)}`;
-    bed.ask(create(name));
-    bed.setFree(200 * MIB);
-    const { lastLoggedZxid } = bed.server.disk;
-    assert.equal(bed.ask(multi(create('/a', 5000), create('/b'))), REFUSED);
-    assert.equal(bed.server.disk.lastLoggedZxid, lastLoggedZxid + 1);
-    assert.equal(bed.ask(multi(erase(name))), 'OK');
+    fixture.ask(create(name));
+    fixture.setFree(200 * MIB);
+    const { lastLoggedZxid } = fixture.server.disk;
+    assert.equal(fixture.ask(multi(create('/a', 5000), create('/b'))), REFUSED);
+    assert.equal(fixture.server.disk.lastLoggedZxid, lastLoggedZxid + 1);
+    assert.equal(fixture.ask(multi(erase(name))), 'OK');
   });
 
   it('counts earlier writes in flight when it checks a write', () => {
@@ -139,31 +143,31 @@ describe('a full disk', () => {
       [set('/large', 0), shrinking],
     ];
     for (const ops of pairs) {
-      const bed = new HeadroomFixture();
-      bed.setFree(250 * MIB);
+      const fixture = new HeadroomFixture();
+      fixture.setFree(250 * MIB);
       for (const [index, [opcode, write]] of ops.entries())
-        bed.user.request(100 + index, opcode, write);
-      bed.run();
-      assert.equal(bed.server.headroom.refusedWriteCount, 1);
+        fixture.user.request(100 + index, opcode, write);
+      fixture.run();
+      assert.equal(fixture.server.headroom.refusedWriteCount, 1);
     }
   });
 
   it('counts the bytes logged since the last report of free space', () => {
-    const bed = new HeadroomFixture();
-    bed.setFree(258 * MIB);
+    const fixture = new HeadroomFixture();
+    fixture.setFree(258 * MIB);
     // 2 MiB of headroom, and less than a twentieth of the reserve.
-    assert.ok(bed.repeat(() => set('/large', 10_000)) < 1500);
+    assert.ok(fixture.repeat(() => set('/large', 10_000)) < 1500);
   });
 
   it('starts no snapshot that would use the space reserved for the log', () => {
-    const bed = new HeadroomFixture();
-    const { disk } = bed.server.headroom;
-    bed.setFree(200 * MIB);
+    const fixture = new HeadroomFixture();
+    const { disk } = fixture.server.headroom;
+    fixture.setFree(200 * MIB);
     assert.equal(disk.whyNoSnapshot(50 * MIB, 'regular'), null);
     assert.match(disk.whyNoSnapshot(100 * MIB, 'regular') ?? '', /needs 228 MiB in dataDir/);
     assert.equal(disk.whyNoSnapshot(100 * MIB, 'repair'), null);
     assert.match(disk.whyNoSnapshot(50 * MIB, 'regular', 160 * MIB) ?? '', /needs 210 MiB/);
-    bed.setFree(MIB);
+    fixture.setFree(MIB);
     assert.equal(disk.whyNoSnapshot(1000, 'purge'), null);
   });
 
@@ -186,112 +190,113 @@ describe('a full disk', () => {
 describe('full memory', () => {
   const LIMIT = 4 * MIB;
   const filled = (): HeadroomFixture => {
-    const bed = new HeadroomFixture();
-    bed.setLimit(LIMIT);
-    bed.repeat((index) => create(`/fill${index}`, 10_000));
-    return bed;
+    const fixture = new HeadroomFixture();
+    fixture.setLimit(LIMIT);
+    fixture.repeat((index) => create(`/fill${index}`, 10_000));
+    return fixture;
   };
 
   it('refuses only writes that add data, and recovers automatically after deletes', () => {
-    const bed = filled();
-    assert.ok(Math.abs(bed.server.headroom.memory.usedBytes - capacityOf(LIMIT)) < 40_000);
+    const fixture = filled();
+    assert.ok(Math.abs(fixture.server.headroom.memory.usedBytes - capacityOf(LIMIT)) < 40_000);
     const accepted = WRITES.filter(([, op]) => filled().ask(op) !== REFUSED).map(([name]) => name);
     const growing = WRITES.slice(0, 7).map(([name]) => name);
     assert.deepEqual(accepted, WRITES.map(([name]) => name).slice(growing.length));
-    for (let index = 0; index < 10; index++) assert.equal(bed.ask(erase(`/fill${index}`)), 'OK');
-    bed.pass(200);
-    assert.equal(bed.ask(create('/new')), 'OK');
+    for (let index = 0; index < 10; index++)
+      assert.equal(fixture.ask(erase(`/fill${index}`)), 'OK');
+    fixture.pass(200);
+    assert.equal(fixture.ask(create('/new')), 'OK');
   });
 
   it('denies the reserve to a session that hoards ephemerals, and limits it for all', () => {
-    const bed = new HeadroomFixture();
-    bed.setLimit(2 * LIMIT);
-    bed.repeat((index) => create(`/fill${index}`, 100_000));
+    const fixture = new HeadroomFixture();
+    fixture.setLimit(2 * LIMIT);
+    fixture.repeat((index) => create(`/fill${index}`, 100_000));
     const ephemeral = (bytes: number) => () => create('/e', bytes, CreateMode.EPHEMERAL_SEQUENTIAL);
-    assert.equal(bed.repeat(ephemeral(0)), RESERVE_EPHEMERALS_MAX);
-    const count = bed.repeat(ephemeral(1500), bed.client());
+    assert.equal(fixture.repeat(ephemeral(0)), RESERVE_EPHEMERALS_MAX);
+    const count = fixture.repeat(ephemeral(1500), fixture.client());
     assert.ok(count > 0 && count < 400, `${count}`);
   });
 
   it('refuses the watches of a hoarding client before any write, but not those of others', () => {
-    const bed = new HeadroomFixture();
-    bed.setLimit(LIMIT);
-    const count = bed.repeat((index) => exists(`/${index}`.padEnd(5000, 'w'), true));
-    assert.equal(bed.server.state.database.watches.pathCount, count);
-    assert.equal(bed.ask(exists('/small', false)), 'OK');
-    assert.equal(bed.ask(create('/new')), 'OK');
-    const others = bed.repeat((index) => exists(`/${index}`, true), bed.client());
+    const fixture = new HeadroomFixture();
+    fixture.setLimit(LIMIT);
+    const count = fixture.repeat((index) => exists(`/${index}`.padEnd(5000, 'w'), true));
+    assert.equal(fixture.server.state.database.watches.pathCount, count);
+    assert.equal(fixture.ask(exists('/small', false)), 'OK');
+    assert.equal(fixture.ask(create('/new')), 'OK');
+    const others = fixture.repeat((index) => exists(`/${index}`, true), fixture.client());
     assert.equal(others, RESERVE_WATCHES_MAX);
   });
 
   it('leaves half of the reserve for locks when a client leaks watches into a full server', () => {
-    const bed = new HeadroomFixture();
-    bed.setLimit(512 * MIB);
-    const { memory } = bed.server.headroom;
+    const fixture = new HeadroomFixture();
+    fixture.setLimit(512 * MIB);
+    const { memory } = fixture.server.headroom;
     const dataBytes = memory.capacityBytes;
     const measure = memory.measure.bind(memory);
     memory.measure = (bytes, watchBytes) => measure(bytes + dataBytes, watchBytes);
-    bed.server.headroom.measure();
-    assert.ok(bed.repeat((index) => exists(`/${index}`.padEnd(50_000, 'w'), true)) > 100);
-    const other = bed.client();
-    assert.equal(bed.ask(exists('/small', true), other), 'OK');
-    assert.equal(bed.ask(create('/lock', 10, CreateMode.EPHEMERAL), other), 'OK');
+    fixture.server.headroom.measure();
+    assert.ok(fixture.repeat((index) => exists(`/${index}`.padEnd(50_000, 'w'), true)) > 100);
+    const other = fixture.client();
+    assert.equal(fixture.ask(exists('/small', true), other), 'OK');
+    assert.equal(fixture.ask(create('/lock', 10, CreateMode.EPHEMERAL), other), 'OK');
   });
 
   it('closes a connection whose watches cannot be restored', () => {
-    const bed = new HeadroomFixture();
-    bed.setLimit(LIMIT);
-    bed.repeat((index) => exists(`/${index}`.padEnd(5000, 'w'), true));
-    const client = bed.client();
+    const fixture = new HeadroomFixture();
+    fixture.setLimit(LIMIT);
+    fixture.repeat((index) => exists(`/${index}`.padEnd(5000, 'w'), true));
+    const client = fixture.client();
     const paths = Array.from({ length: 200 }, (_, index) => `/${index}`);
     client.request(-8, OpCode.setWatches, (w) => {
       w.zxid(0);
       for (const list of [[], paths, []]) writeStringVector(w, list);
     });
-    bed.run();
+    fixture.run();
     assert.deepEqual([client.replies(), client.connection.destroy], [[], true]);
   });
 
   it('reserves memory for the longest child list, and refuses it if memory is short', () => {
-    const bed = new HeadroomFixture();
+    const fixture = new HeadroomFixture();
     const limitBytes = 48 * MIB;
-    bed.setLimit(limitBytes);
+    fixture.setLimit(limitBytes);
     const child = (index: number): string => `/small/${index}`.padEnd(20_000, 'n');
-    const count = bed.repeat((index) => create(child(index)));
-    const { headroom, state } = bed.server;
+    const count = fixture.repeat((index) => create(child(index)));
+    const { headroom, state } = fixture.server;
     const listBytes = count * 20_000;
     assert.ok(listBytes > headroom.memory.bufferBytesMax, `${count}`);
     assert.ok(state.database.dataBytes + listBytes < capacityOf(limitBytes) + limitBytes / 16);
-    assert.equal(bed.ask(children('/small'), bed.client()), 'OK');
+    assert.equal(fixture.ask(children('/small'), fixture.client()), 'OK');
     assert.equal(state.database.tree.childLists.bytes > listBytes - 20_000, true);
-    bed.ask(erase(child(0)));
-    bed.setLimit(limitBytes, limitBytes - listBytes);
-    assert.equal(bed.ask(children('/small'), bed.client()), REFUSED);
-    bed.setLimit(limitBytes);
-    assert.equal(bed.ask(children('/small'), bed.client()), 'OK');
+    fixture.ask(erase(child(0)));
+    fixture.setLimit(limitBytes, limitBytes - listBytes);
+    assert.equal(fixture.ask(children('/small'), fixture.client()), REFUSED);
+    fixture.setLimit(limitBytes);
+    assert.equal(fixture.ask(children('/small'), fixture.client()), 'OK');
   });
 
   it('bounds the events of one transaction, and closes only a watcher that is flooded', () => {
-    const bed = new HeadroomFixture();
-    const [owner, flooded, modest] = [bed.client(), bed.client(), bed.client()];
+    const fixture = new HeadroomFixture();
+    const [owner, flooded, modest] = [fixture.client(), fixture.client(), fixture.client()];
     const pathOf = (index: number): string => `/small/${index}`.padEnd(20_000, 'e');
     for (let index = 0; index < 700; index++) {
-      bed.ask(create(pathOf(index), 0, CreateMode.EPHEMERAL), owner);
+      fixture.ask(create(pathOf(index), 0, CreateMode.EPHEMERAL), owner);
     }
-    bed.ask(create('/small/last', 0, CreateMode.EPHEMERAL), owner);
+    fixture.ask(create('/small/last', 0, CreateMode.EPHEMERAL), owner);
     const recursive: Op = [OpCode.addWatch, (w) => [w.string('/small'), w.int(1)]];
-    assert.equal(bed.ask(recursive, flooded), 'OK');
-    bed.ask(exists('/small/last', true), modest);
-    bed.setLimit(32 * MIB);
+    assert.equal(fixture.ask(recursive, flooded), 'OK');
+    fixture.ask(exists('/small/last', true), modest);
+    fixture.setLimit(32 * MIB);
     owner.request(9999, OpCode.closeSession, () => undefined);
-    bed.run();
+    fixture.run();
     assert.deepEqual([flooded.connection.destroy, modest.connection.destroy], [true, false]);
     assert.equal(modest.replies().filter(({ xid }) => xid === -1).length, 1);
   });
 
   it('counts the events that an ACL hides from a watcher', () => {
-    const bed = new HeadroomFixture();
-    const [owner, flooded] = [bed.client(), bed.client()];
+    const fixture = new HeadroomFixture();
+    const [owner, flooded] = [fixture.client(), fixture.client()];
     const acl = [{ scheme: 'ip', id: '192.0.2.1', perms: 31 }];
     for (let index = 0; index < 700; index++) {
       const path = `/small/${index}`.padEnd(20_000, 'e');
@@ -299,20 +304,20 @@ describe('full memory', () => {
         OpCode.create,
         (w) => [w.string(path), w.bytes(null), writeAclVector(w, acl), w.int(CreateMode.EPHEMERAL)],
       ];
-      assert.equal(bed.ask(hidden, owner), 'OK');
+      assert.equal(fixture.ask(hidden, owner), 'OK');
     }
-    bed.ask([OpCode.addWatch, (w) => [w.string('/small'), w.int(1)]], flooded);
-    bed.setLimit(32 * MIB);
+    fixture.ask([OpCode.addWatch, (w) => [w.string('/small'), w.int(1)]], flooded);
+    fixture.setLimit(32 * MIB);
     owner.request(9999, OpCode.closeSession, () => undefined);
-    bed.run();
+    fixture.run();
     assert.equal(flooded.connection.destroy, true);
   });
 
   it('only logs a warning about the budget', () => {
-    const bed = new HeadroomFixture({ memoryBudgetBytes: 10_000 });
-    bed.setLimit(GIB);
-    assert.equal(bed.server.headroom.memoryLevel, Level.LOW);
-    assert.equal(bed.ask(create('/new', 100_000)), 'OK');
+    const fixture = new HeadroomFixture({ memoryBudgetBytes: 10_000 });
+    fixture.setLimit(GIB);
+    assert.equal(fixture.server.headroom.memoryLevel, Level.LOW);
+    assert.equal(fixture.ask(create('/new', 100_000)), 'OK');
   });
 
   it('counts as full while the process is near its limit, until memory is freed', () => {

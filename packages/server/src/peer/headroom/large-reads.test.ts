@@ -26,33 +26,33 @@ const missingWatches: Op = [
 ];
 
 function bedWith(residentMib: number): HeadroomFixture {
-  const bed = new HeadroomFixture();
-  bed.ask(create('/big', 1e6));
-  bed.setLimit(256 * MIB, residentMib * MIB);
-  return bed;
+  const fixture = new HeadroomFixture();
+  fixture.ask(create('/big', 1e6));
+  fixture.setLimit(256 * MIB, residentMib * MIB);
+  return fixture;
 }
 
 it('a large reply is refused while the process has no memory for it', () => {
-  const bed = bedWith(220);
-  assert.deepEqual([bed.ask(readMany(20)), bed.ask(readMany(2))], [REFUSED, 'OK']);
-  bed.setLimit(256 * MIB, 60 * MIB);
-  assert.equal(bed.ask(readMany(20)), 'OK');
+  const fixture = bedWith(220);
+  assert.deepEqual([fixture.ask(readMany(20)), fixture.ask(readMany(2))], [REFUSED, 'OK']);
+  fixture.setLimit(256 * MIB, 60 * MIB);
+  assert.equal(fixture.ask(readMany(20)), 'OK');
 });
 
 it('a long setWatches closes its connection while the process has no memory for it', () => {
   for (const residentMib of [60, 230]) {
-    const bed = bedWith(residentMib);
-    bed.user.request(100, ...missingWatches);
-    bed.run();
-    assert.equal(bed.user.connection.destroy, residentMib === 230);
+    const fixture = bedWith(residentMib);
+    fixture.user.request(100, ...missingWatches);
+    fixture.run();
+    assert.equal(fixture.user.connection.destroy, residentMib === 230);
   }
 });
 
 it('a discarded reply and the events of setWatches count as work', () => {
   for (const op of [readMany(100), missingWatches]) {
-    const bed = bedWith(0);
-    bed.user.request(100, ...op);
-    bed.run();
-    assert.ok(bed.user.connection.workMark > 16 * MIB);
+    const fixture = bedWith(0);
+    fixture.user.request(100, ...op);
+    fixture.run();
+    assert.ok(fixture.user.connection.workMark > 16 * MIB);
   }
 });

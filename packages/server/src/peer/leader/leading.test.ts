@@ -22,11 +22,11 @@ const HI = 0x01000000;
 
 /** Server 1 acknowledges every proposal and answers every PING, with the touches given. */
 function follows(
-  bed: MemberFixture,
+  fixture: MemberFixture,
   link: FixtureLink,
   touches: readonly [number, number][] = [],
 ): void {
-  bed.run();
+  fixture.run();
   for (const { type, zxid } of link.packets()) {
     if (type === PacketType.PROPOSAL) link.say(PacketType.ACK, zxid);
     if (type !== PacketType.PING) continue;
@@ -38,22 +38,27 @@ function follows(
     });
     link.say(PacketType.PING, zxid, table);
   }
-  bed.run();
+  fixture.run();
 }
 
 function pass(
-  bed: MemberFixture,
+  fixture: MemberFixture,
   link: FixtureLink,
   ms: number,
   touches?: [number, number][],
 ): void {
-  for (const endMs = bed.nowMs + ms; bed.nowMs < endMs; ) {
-    bed.pass(500);
-    follows(bed, link, touches);
+  for (const endMs = fixture.nowMs + ms; fixture.nowMs < endMs; ) {
+    fixture.pass(500);
+    follows(fixture, link, touches);
   }
 }
 
-function createSession(bed: MemberFixture, link: FixtureLink, lo: number, timeoutMs: number): void {
+function createSession(
+  fixture: MemberFixture,
+  link: FixtureLink,
+  lo: number,
+  timeoutMs: number,
+): void {
   forward(
     link,
     HI,
@@ -61,10 +66,15 @@ function createSession(bed: MemberFixture, link: FixtureLink, lo: number, timeou
     OpCode.createSession,
     written((w) => w.int(timeoutMs)),
   );
-  follows(bed, link);
+  follows(fixture, link);
 }
 
-function revalidate(bed: MemberFixture, link: FixtureLink, lo: number, timeoutMs: number): boolean {
+function revalidate(
+  fixture: MemberFixture,
+  link: FixtureLink,
+  lo: number,
+  timeoutMs: number,
+): boolean {
   link.packets();
   link.say(
     PacketType.REVALIDATE,
@@ -74,7 +84,7 @@ function revalidate(bed: MemberFixture, link: FixtureLink, lo: number, timeoutMs
       w.int(timeoutMs);
     }),
   );
-  bed.run();
+  fixture.run();
   const answer = link.packets().find(({ type }) => type === PacketType.REVALIDATE)?.data;
   assert.ok(answer !== null && answer !== undefined);
   assert.equal(answer.length, 9);
@@ -83,32 +93,32 @@ function revalidate(bed: MemberFixture, link: FixtureLink, lo: number, timeoutMs
 
 describe('a leader whose own disk is stuck', () => {
   it('steps down after syncLimit, and votes only when the disk works again', () => {
-    const bed = new MemberFixture();
-    const link = lead(bed, 0, 0);
-    bed.disk.isLogStuck = true;
+    const fixture = new MemberFixture();
+    const link = lead(fixture, 0, 0);
+    fixture.disk.isLogStuck = true;
     forwardCreate(link, '/x');
-    follows(bed, link);
-    pass(bed, link, 9000);
-    assert.equal(bed.peer.status().role, 'leader');
-    pass(bed, link, 2000);
-    assert.equal(bed.peer.status().role, 'looking');
-    assert.equal(bed.peer.status().phase, 'settling');
+    follows(fixture, link);
+    pass(fixture, link, 9000);
+    assert.equal(fixture.peer.status().role, 'leader');
+    pass(fixture, link, 2000);
+    assert.equal(fixture.peer.status().role, 'looking');
+    assert.equal(fixture.peer.status().phase, 'settling');
     assert.equal(link.closed, 'by us');
-    bed.disk.isLogStuck = false;
-    assertVotesAsDisk(bed, makeZxid(1, 1));
+    fixture.disk.isLogStuck = false;
+    assertVotesAsDisk(fixture, makeZxid(1, 1));
   });
 
   it('keeps leading while its disk is slow but makes progress', () => {
-    const bed = new MemberFixture();
-    const link = lead(bed, 0, 0);
+    const fixture = new MemberFixture();
+    const link = lead(fixture, 0, 0);
     for (let count = 0; count < 10; count++) {
-      bed.disk.isLogStuck = true;
+      fixture.disk.isLogStuck = true;
       forwardCreate(link, `/x${count}`);
-      pass(bed, link, 4000);
-      bed.disk.isLogStuck = false;
-      bed.run();
+      pass(fixture, link, 4000);
+      fixture.disk.isLogStuck = false;
+      fixture.run();
     }
-    assert.equal(bed.peer.status().role, 'leader');
+    assert.equal(fixture.peer.status().role, 'leader');
   });
 });
 
@@ -118,89 +128,89 @@ describe('a leader that was paused', () => {
       [9000, true],
       [11_000, false],
     ] as const) {
-      const bed = new MemberFixture();
-      const link = lead(bed, 0, 0);
-      const client = bed.connect();
+      const fixture = new MemberFixture();
+      const link = lead(fixture, 0, 0);
+      const client = fixture.connect();
       client.greet({ timeoutMs: 40_000 });
-      follows(bed, link);
+      follows(fixture, link);
       assert.notEqual(client.response(), null);
       client.getData(1, '/');
-      bed.voter = () => null;
-      bed.nowMs += stallMs;
-      bed.run();
+      fixture.voter = () => null;
+      fixture.nowMs += stallMs;
+      fixture.run();
       assert.equal(client.replies().length, isAnswered ? 1 : 0);
       assert.equal(client.closed, isAnswered ? '' : 'cut');
-      assert.equal(bed.peer.status().role, isAnswered ? 'leader' : 'looking');
+      assert.equal(fixture.peer.status().role, isAnswered ? 'leader' : 'looking');
     }
   });
 });
 
 describe('a session of a learner', () => {
   it('that moves uses its latest timeout, not its original one', () => {
-    const bed = new MemberFixture();
-    const link = lead(bed, 0, 0);
-    createSession(bed, link, 1, 4000);
-    createSession(bed, link, 2, 4000);
-    assert.equal(revalidate(bed, link, 1, 30_000), true);
-    assert.equal(revalidate(bed, link, 2, 4000), true);
-    pass(bed, link, 20_000);
-    assert.equal(revalidate(bed, link, 1, 30_000), true);
-    assert.equal(revalidate(bed, link, 2, 4000), false);
-    assert.equal(revalidate(bed, link, 3, 4000), false);
-    const asked = bed.peer.metrics().find(({ name }) => name === 'revalidate_count');
+    const fixture = new MemberFixture();
+    const link = lead(fixture, 0, 0);
+    createSession(fixture, link, 1, 4000);
+    createSession(fixture, link, 2, 4000);
+    assert.equal(revalidate(fixture, link, 1, 30_000), true);
+    assert.equal(revalidate(fixture, link, 2, 4000), true);
+    pass(fixture, link, 20_000);
+    assert.equal(revalidate(fixture, link, 1, 30_000), true);
+    assert.equal(revalidate(fixture, link, 2, 4000), false);
+    assert.equal(revalidate(fixture, link, 3, 4000), false);
+    const asked = fixture.peer.metrics().find(({ name }) => name === 'revalidate_count');
     assert.equal(asked?.value, 5);
   });
 
   it('stays alive while its learner reports touches', () => {
-    const bed = new MemberFixture();
-    const link = lead(bed, 0, 0);
-    createSession(bed, link, 1, 4000);
-    createSession(bed, link, 2, 4000);
-    pass(bed, link, 20_000, [[1, 4000]]);
-    assert.equal(bed.peer.status().sessionCount, 1);
-    assert.equal(revalidate(bed, link, 1, 4000), true);
+    const fixture = new MemberFixture();
+    const link = lead(fixture, 0, 0);
+    createSession(fixture, link, 1, 4000);
+    createSession(fixture, link, 2, 4000);
+    pass(fixture, link, 20_000, [[1, 4000]]);
+    assert.equal(fixture.peer.status().sessionCount, 1);
+    assert.equal(revalidate(fixture, link, 1, 4000), true);
   });
 
   it('survives a stall of the leader, during which its learner could not report touches', () => {
-    const bed = new MemberFixture();
-    const link = lead(bed, 0, 0);
-    createSession(bed, link, 1, 4000);
-    pass(bed, link, 4000, [[1, 4000]]);
-    bed.nowMs += 8000;
-    follows(bed, link, [[1, 4000]]);
-    pass(bed, link, 4000, [[1, 4000]]);
-    assert.equal(bed.peer.status().role, 'leader');
-    assert.equal(revalidate(bed, link, 1, 4000), true);
+    const fixture = new MemberFixture();
+    const link = lead(fixture, 0, 0);
+    createSession(fixture, link, 1, 4000);
+    pass(fixture, link, 4000, [[1, 4000]]);
+    fixture.nowMs += 8000;
+    follows(fixture, link, [[1, 4000]]);
+    pass(fixture, link, 4000, [[1, 4000]]);
+    assert.equal(fixture.peer.status().role, 'leader');
+    assert.equal(revalidate(fixture, link, 1, 4000), true);
     // It dies all the same when nothing is heard of it.
-    pass(bed, link, 8000);
-    assert.equal(revalidate(bed, link, 1, 4000), false);
+    pass(fixture, link, 8000);
+    assert.equal(revalidate(fixture, link, 1, 4000), false);
   });
 
   it('that moves is revalidated only after its earlier writes are committed', () => {
-    const bed = new MemberFixture();
-    const first = lead(bed, 0, 0);
-    const second = joinLate(bed, 2);
-    createSession(bed, first, 1, 10_000);
+    const fixture = new MemberFixture();
+    const first = lead(fixture, 0, 0);
+    const second = joinLate(fixture, 2);
+    createSession(fixture, first, 1, 10_000);
     forward(first, HI, 1, OpCode.create, createBody('/a'));
-    bed.run();
+    fixture.run();
     second.packets();
     const table = written((w) => {
       w.long(HI, 1);
       w.int(10_000);
     });
     second.say(PacketType.REVALIDATE, -1, table);
-    bed.run();
+    fixture.run();
     assert.deepEqual(second.packets(), []);
-    follows(bed, first);
+    follows(fixture, first);
     const heard = second.packets().map(({ type }) => packetName(type));
     assert.deepEqual(heard, ['COMMIT', 'REVALIDATE']);
   });
 
   it('that has moved is refused on its previous learner', () => {
-    const bed = new MemberFixture();
-    const first = lead(bed, 0, 0);
-    const second = joinLate(bed, 2);
-    createSession(bed, first, 1, 10_000);
+    const fixture = new MemberFixture();
+    const first = lead(fixture, 0, 0);
+    const second = joinLate(fixture, 2);
+    createSession(fixture, first, 1, 10_000);
     const body = written((w) => {
       w.string('/');
       w.bytes(new Uint8Array(0));
@@ -209,17 +219,17 @@ describe('a session of a learner', () => {
     const outcomeOf = (link: FixtureLink): string => {
       first.packets();
       forward(link, HI, 1, OpCode.setData, body);
-      bed.run();
+      fixture.run();
       const txn = first.packets().find(({ type }) => type === PacketType.PROPOSAL);
       assert.ok(txn !== undefined && txn.data !== null);
       first.say(PacketType.ACK, txn.zxid);
-      bed.run();
+      fixture.run();
       const r = new JuteReader().reset(txn.data, 28, txn.data.length);
       return r.int() === OpCode.error ? errorName(r.int()) : 'OK';
     };
     assert.equal(outcomeOf(first), 'OK');
     assert.equal(outcomeOf(second), 'SESSIONMOVED');
-    assert.equal(revalidate(bed, second, 1, 10_000), true);
+    assert.equal(revalidate(fixture, second, 1, 10_000), true);
     assert.equal(outcomeOf(second), 'OK');
     assert.equal(outcomeOf(first), 'SESSIONMOVED');
   });

@@ -21,8 +21,8 @@ const HI = 0x01000000;
 const NOBODY = { aclFactor: 1 } as ClientConnection;
 
 /** What the leader and the client port see of the order. */
-class OrderBed implements OrderClient {
-  readonly bed = new ServerFixture();
+class OrderFixture implements OrderClient {
+  readonly fixture = new ServerFixture();
   readonly order: LearnerSequencer;
   readonly said: string[] = [];
   #zxid = 0;
@@ -34,7 +34,7 @@ class OrderBed implements OrderClient {
       revalidate: (_hi: number, lo: number, timeoutMs: number) =>
         this.said.push(`revalidate ${lo} ${timeoutMs}`),
     };
-    this.order = new LearnerSequencer(this.bed.server, this, learner as unknown as Learner, 1);
+    this.order = new LearnerSequencer(this.fixture.server, this, learner as unknown as Learner, 1);
   }
 
   take(): string[] {
@@ -60,7 +60,7 @@ class OrderBed implements OrderClient {
   ): void {
     this.#zxid++;
     const entry = new JuteWriter();
-    const { state } = this.bed.server;
+    const { state } = this.fixture.server;
     state.prepare(requestOf(lo, cxid, opcode, body), code, this.#zxid, 1, entry);
     const bytes = entry.toBytes();
     this.order.onCommitted({ zxid: this.#zxid, buffer: bytes, start: 0, end: bytes.length });
@@ -125,66 +125,66 @@ function touchesOf(bytes: Uint8Array): string[] {
 
 describe('a committed transaction', () => {
   it('answers the oldest forwarded request if the session and cxid match', () => {
-    const bed = new OrderBed();
-    bed.submit(1, 7, OpCode.create);
-    bed.submit(2, 7, OpCode.create);
-    bed.create(3, 7, '/of-another-learner');
-    bed.create(1, 8, '/of-another-request');
-    bed.create(2, 7, '/second-in-line');
-    assert.deepEqual(bed.take(), [], 'nobody was next in line');
-    bed.create(1, 7, '/a');
-    bed.create(2, 7, '/b');
-    assert.deepEqual(bed.take(), ['answer 1:7 code 0', 'answer 2:7 code 0']);
-    bed.create(1, 7, '/c');
-    assert.deepEqual(bed.take(), [], 'a request is answered once');
+    const fixture = new OrderFixture();
+    fixture.submit(1, 7, OpCode.create);
+    fixture.submit(2, 7, OpCode.create);
+    fixture.create(3, 7, '/of-another-learner');
+    fixture.create(1, 8, '/of-another-request');
+    fixture.create(2, 7, '/second-in-line');
+    assert.deepEqual(fixture.take(), [], 'nobody was next in line');
+    fixture.create(1, 7, '/a');
+    fixture.create(2, 7, '/b');
+    assert.deepEqual(fixture.take(), ['answer 1:7 code 0', 'answer 2:7 code 0']);
+    fixture.create(1, 7, '/c');
+    assert.deepEqual(fixture.take(), [], 'a request is answered once');
   });
 
   it('that is an error also answers its request', () => {
-    const bed = new OrderBed();
-    bed.submit(1, 1, OpCode.create);
-    bed.submit(1, 2, OpCode.create);
-    bed.create(1, 1, '/a', ErrorCode.SESSIONMOVED);
-    bed.create(1, 2, '/nowhere/a');
-    assert.deepEqual(bed.take(), [
+    const fixture = new OrderFixture();
+    fixture.submit(1, 1, OpCode.create);
+    fixture.submit(1, 2, OpCode.create);
+    fixture.create(1, 1, '/a', ErrorCode.SESSIONMOVED);
+    fixture.create(1, 2, '/nowhere/a');
+    assert.deepEqual(fixture.take(), [
       `answer 1:1 code ${ErrorCode.SESSIONMOVED}`,
       `answer 1:2 code ${ErrorCode.NONODE}`,
     ]);
   });
 
   it('of a closeSession initiated by the leader answers no other request', () => {
-    const bed = new OrderBed();
-    bed.submit(1, 0, OpCode.create);
-    bed.commit(1, 0, OpCode.closeSession, new Uint8Array(0));
-    assert.deepEqual(bed.take(), ['closed 1']);
-    bed.create(1, 0, '/a', ErrorCode.SESSIONEXPIRED);
-    assert.deepEqual(bed.take(), [`answer 1:0 code ${ErrorCode.SESSIONEXPIRED}`]);
+    const fixture = new OrderFixture();
+    fixture.submit(1, 0, OpCode.create);
+    fixture.commit(1, 0, OpCode.closeSession, new Uint8Array(0));
+    assert.deepEqual(fixture.take(), ['closed 1']);
+    fixture.create(1, 0, '/a', ErrorCode.SESSIONEXPIRED);
+    assert.deepEqual(fixture.take(), [`answer 1:0 code ${ErrorCode.SESSIONEXPIRED}`]);
   });
 
   it('of a createSession with no waiting client answers no request, even with the same xid', () => {
-    const bed = new OrderBed();
+    const fixture = new OrderFixture();
     const body = written((w) => w.int(30_000));
-    bed.order.upgrade(requestOf(1, 0, OpCode.createSession, body), 30_000);
-    bed.submit(1, 0, OpCode.create);
-    bed.commit(1, 0, OpCode.createSession, body);
-    assert.deepEqual(bed.take(), []);
-    bed.create(1, 0, '/a');
-    assert.deepEqual(bed.take(), ['answer 1:0 code 0']);
+    fixture.order.upgrade(requestOf(1, 0, OpCode.createSession, body), 30_000);
+    fixture.submit(1, 0, OpCode.create);
+    fixture.commit(1, 0, OpCode.createSession, body);
+    assert.deepEqual(fixture.take(), []);
+    fixture.create(1, 0, '/a');
+    assert.deepEqual(fixture.take(), ['answer 1:0 code 0']);
   });
 
   it('of a closeSession answers the requesting client before the session ends', () => {
-    const bed = new OrderBed();
-    bed.submit(1, 9, OpCode.closeSession);
-    bed.commit(1, 9, OpCode.closeSession, new Uint8Array(0));
-    assert.deepEqual(bed.take(), ['answer 1:9 code 0', 'closed 1']);
+    const fixture = new OrderFixture();
+    fixture.submit(1, 9, OpCode.closeSession);
+    fixture.commit(1, 9, OpCode.closeSession, new Uint8Array(0));
+    assert.deepEqual(fixture.take(), ['answer 1:9 code 0', 'closed 1']);
   });
 
   it('that refuses a closeSession, as another leader might, does not block the queue', () => {
-    const bed = new OrderBed();
-    bed.submit(1, 9, OpCode.closeSession);
-    bed.submit(2, 1, OpCode.create);
-    bed.create(1, 9, '/a', ErrorCode.SESSIONEXPIRED);
-    bed.create(2, 1, '/b');
-    assert.deepEqual(bed.take(), [
+    const fixture = new OrderFixture();
+    fixture.submit(1, 9, OpCode.closeSession);
+    fixture.submit(2, 1, OpCode.create);
+    fixture.create(1, 9, '/a', ErrorCode.SESSIONEXPIRED);
+    fixture.create(2, 1, '/b');
+    assert.deepEqual(fixture.take(), [
       `answer 1:9 code ${ErrorCode.SESSIONEXPIRED}`,
       'answer 2:1 code 0',
     ]);
@@ -193,28 +193,28 @@ describe('a committed transaction', () => {
 
 describe('forwarding', () => {
   it('sends createSession first when a local session becomes global', () => {
-    const bed = new OrderBed();
+    const fixture = new OrderFixture();
     const creation = requestOf(1, 0, OpCode.createSession, new Uint8Array(4));
-    bed.order.upgrade(creation, 30_000);
-    assert.deepEqual(bed.take(), ['forward 1:0 op -10']);
+    fixture.order.upgrade(creation, 30_000);
+    assert.deepEqual(fixture.take(), ['forward 1:0 op -10']);
   });
 
   it('syncs are answered in order, and an unexpected answer is ignored', () => {
-    const bed = new OrderBed();
-    bed.submit(1, 1, OpCode.sync);
-    bed.submit(2, 2, OpCode.sync);
-    for (let count = 0; count < 3; count++) bed.order.onSyncAnswer();
-    assert.deepEqual(bed.take(), ['synced 1', 'synced 2']);
+    const fixture = new OrderFixture();
+    fixture.submit(1, 1, OpCode.sync);
+    fixture.submit(2, 2, OpCode.sync);
+    for (let count = 0; count < 3; count++) fixture.order.onSyncAnswer();
+    assert.deepEqual(fixture.take(), ['synced 1', 'synced 2']);
   });
 
   it('revalidations are answered in order, by session', () => {
-    const bed = new OrderBed();
-    bed.order.revalidate(NOBODY, HI, 1, 4000);
-    bed.order.revalidate(NOBODY, HI, 2, 5000);
-    bed.order.onRevalidated(HI, 7, true);
-    bed.order.onRevalidated(HI, 1, true);
-    bed.order.onRevalidated(HI, 2, false);
-    assert.deepEqual(bed.take(), [
+    const fixture = new OrderFixture();
+    fixture.order.revalidate(NOBODY, HI, 1, 4000);
+    fixture.order.revalidate(NOBODY, HI, 2, 5000);
+    fixture.order.onRevalidated(HI, 7, true);
+    fixture.order.onRevalidated(HI, 1, true);
+    fixture.order.onRevalidated(HI, 2, false);
+    assert.deepEqual(fixture.take(), [
       'revalidate 1 4000',
       'revalidate 2 5000',
       'revalidated 1 4000 true true',
@@ -225,27 +225,27 @@ describe('forwarding', () => {
 
 describe('a request from an attached observer', () => {
   it('is answered in order with the requests of local clients', () => {
-    const bed = new OrderBed();
-    bed.submit(1, 1, OpCode.sync);
-    bed.order.awaitSync(() => bed.said.push('observer synced'));
-    bed.submit(2, 2, OpCode.sync);
-    for (let count = 0; count < 3; count++) bed.order.onSyncAnswer();
-    assert.deepEqual(bed.take(), ['synced 1', 'observer synced', 'synced 2']);
-    bed.order.revalidateFor(HI, 1, 4000, (valid) => bed.said.push(`observer's ${valid}`));
-    bed.order.revalidate(NOBODY, HI, 1, 4000);
-    bed.take();
-    bed.order.onRevalidated(HI, 1, true);
-    bed.order.onRevalidated(HI, 1, true);
-    assert.deepEqual(bed.take(), ["observer's true", 'revalidated 1 4000 true true']);
+    const fixture = new OrderFixture();
+    fixture.submit(1, 1, OpCode.sync);
+    fixture.order.awaitSync(() => fixture.said.push('observer synced'));
+    fixture.submit(2, 2, OpCode.sync);
+    for (let count = 0; count < 3; count++) fixture.order.onSyncAnswer();
+    assert.deepEqual(fixture.take(), ['synced 1', 'observer synced', 'synced 2']);
+    fixture.order.revalidateFor(HI, 1, 4000, (valid) => fixture.said.push(`observer's ${valid}`));
+    fixture.order.revalidate(NOBODY, HI, 1, 4000);
+    fixture.take();
+    fixture.order.onRevalidated(HI, 1, true);
+    fixture.order.onRevalidated(HI, 1, true);
+    assert.deepEqual(fixture.take(), ["observer's true", 'revalidated 1 4000 true true']);
   });
 
   it('is not resent by this server', () => {
-    const bed = new OrderBed();
-    bed.order.awaitSync(() => undefined);
-    bed.order.revalidateFor(HI, 1, 4000, () => undefined);
-    bed.submit(2, 2, OpCode.sync);
-    bed.order.revalidate(NOBODY, HI, 2, 4000);
-    const { requests, revalidations } = bed.order.takeUnanswered();
+    const fixture = new OrderFixture();
+    fixture.order.awaitSync(() => undefined);
+    fixture.order.revalidateFor(HI, 1, 4000, () => undefined);
+    fixture.submit(2, 2, OpCode.sync);
+    fixture.order.revalidate(NOBODY, HI, 2, 4000);
+    const { requests, revalidations } = fixture.order.takeUnanswered();
     assert.deepEqual(
       [requests.map(({ cxid }) => cxid), revalidations.map(({ lo }) => lo)],
       [[2], [2]],
@@ -253,41 +253,41 @@ describe('a request from an attached observer', () => {
   });
 
   it('keeps its session alive', () => {
-    const bed = new OrderBed();
-    bed.order.touchFor(HI, 5, 4000);
-    assert.deepEqual(touchesOf(bed.order.takeTouches()), ['5 4000']);
+    const fixture = new OrderFixture();
+    fixture.order.touchFor(HI, 5, 4000);
+    assert.deepEqual(touchesOf(fixture.order.takeTouches()), ['5 4000']);
   });
 });
 
 describe('the touch table', () => {
   it('lists each touched session once, and is cleared after each PING', () => {
-    const bed = new OrderBed();
+    const fixture = new OrderFixture();
     const [first, second] = [new ClientSession(HI, 1, 4000), new ClientSession(HI, 2, 5000)];
-    for (const session of [first, second, first, first]) bed.order.touch(session);
-    assert.deepEqual(touchesOf(bed.order.takeTouches()), ['1 4000', '2 5000']);
-    assert.equal(bed.order.takeTouches().length, 0);
-    bed.order.touch(second);
-    assert.deepEqual(touchesOf(bed.order.takeTouches()), ['2 5000']);
+    for (const session of [first, second, first, first]) fixture.order.touch(session);
+    assert.deepEqual(touchesOf(fixture.order.takeTouches()), ['1 4000', '2 5000']);
+    assert.equal(fixture.order.takeTouches().length, 0);
+    fixture.order.touch(second);
+    assert.deepEqual(touchesOf(fixture.order.takeTouches()), ['2 5000']);
   });
 
   it('lists a new session on every learner, whichever server created it (T22)', () => {
-    const bed = new OrderBed();
-    bed.commit(
+    const fixture = new OrderFixture();
+    fixture.commit(
       9,
       0,
       OpCode.createSession,
       written((w) => w.int(30_000)),
     );
-    assert.deepEqual(touchesOf(bed.order.takeTouches()), ['9 30000']);
+    assert.deepEqual(touchesOf(fixture.order.takeTouches()), ['9 30000']);
   });
 
   it('lists a session again in a new leadership term', () => {
-    const bed = new OrderBed();
-    const { sessions } = bed.bed.clients;
-    const connection = bed.bed.connect().connection;
+    const fixture = new OrderFixture();
+    const { sessions } = fixture.fixture.clients;
+    const connection = fixture.fixture.connect().connection;
     const session = sessions.bind(HI, 1, 4000, connection);
-    bed.order.touch(session);
-    const later = new OrderBed();
+    fixture.order.touch(session);
+    const later = new OrderFixture();
     later.order.touch(sessions.bind(HI, 1, 4000, connection));
     assert.deepEqual(touchesOf(later.order.takeTouches()), ['1 4000']);
   });

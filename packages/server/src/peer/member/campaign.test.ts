@@ -36,43 +36,43 @@ function voteFor(leader: number, counter: number, heard: Notification): Notifica
 
 describe('a voter that has lost its disk', () => {
   it('votes for no candidate that may lack its data until it has heard from every voter', () => {
-    const bed = new MemberFixture({ emptyNeedsAllVoters: true });
+    const fixture = new MemberFixture({ emptyNeedsAllVoters: true });
     const votes = new Set<number>();
     // Server 2 has committed more with us, and is away.
-    bed.voter = (sid, heard) => {
+    fixture.voter = (sid, heard) => {
       votes.add(heard.leader);
       return sid === 1 ? voteFor(1, 5, heard) : null;
     };
-    bed.pass(10_000);
-    assert.equal(bed.peer.status().role, 'looking');
+    fixture.pass(10_000);
+    assert.equal(fixture.peer.status().role, 'looking');
     assert.deepEqual([...votes], [3]);
-    bed.voter = (_sid, heard) => voteFor(2, 9, heard);
-    bed.until(() => bed.peer.status().role === 'follower');
-    assert.equal(bed.peer.status().leaderSid, 2);
+    fixture.voter = (_sid, heard) => voteFor(2, 9, heard);
+    fixture.until(() => fixture.peer.status().role === 'follower');
+    assert.equal(fixture.peer.status().leaderSid, 2);
   });
 
   it('also has no vote if it has accepted an epoch but has no history yet', () => {
-    const bed = new MemberFixture({ emptyNeedsAllVoters: true });
-    const link = follow(bed, 2);
+    const fixture = new MemberFixture({ emptyNeedsAllVoters: true });
+    const link = follow(fixture, 2);
     assert.deepEqual(link.heard(), ['FOLLOWERINFO 0', 'ACKEPOCH 0']);
     link.say(PacketType.SNAP, makeZxid(1, 9));
-    bed.voter = (sid, heard) => (sid === 1 ? voteFor(1, 5, heard) : null);
-    bed.hangUp(link);
-    bed.pass(10_000);
-    assert.equal(bed.peer.status().role, 'looking');
+    fixture.voter = (sid, heard) => (sid === 1 ? voteFor(1, 5, heard) : null);
+    fixture.hangUp(link);
+    fixture.pass(10_000);
+    assert.equal(fixture.peer.status().role, 'looking');
   });
 });
 
 /** That server comes to our election port; no configuration of ours knows server 9. */
-function callIn(bed: MemberFixture, said: Partial<Said>, sid = 9, host = `h${sid}`): void {
+function callIn(fixture: MemberFixture, said: Partial<Said>, sid = 9, host = `h${sid}`): void {
   const vote = { version: 2, leader: sid, zxid: makeZxid(5, 5), electionEpoch: 1, peerEpoch: 5 };
   const w = new JuteWriter();
   writeInit(w, sid, [{ host, port: 3888 }], false);
   say(w, { ...vote, state: ServerState.LOOKING, config: THREE_TEXT, pendingText: '', ...said });
-  bed.until(() => bed.peer.status().phase === 'election');
-  const { id } = bed.peer.onLinkOpen('election', '10.0.0.9', 40_000);
-  bed.peer.onLinkBytes(id, w.toBytes(), 0, w.position);
-  bed.run();
+  fixture.until(() => fixture.peer.status().phase === 'election');
+  const { id } = fixture.peer.onLinkOpen('election', '10.0.0.9', 40_000);
+  fixture.peer.onLinkBytes(id, w.toBytes(), 0, w.position);
+  fixture.run();
 }
 
 describe('a server of another ensemble at our election port', () => {
@@ -84,23 +84,23 @@ describe('a server of another ensemble at our election port', () => {
     // Most ensembles number their servers from 1.
     const theirs = LINES.map((line) => line.replace('=h', '=k'));
     for (const lines of [[NINE], [NINE, elsewhere], theirs]) {
-      const bed = new MemberFixture(ON);
-      callIn(bed, { config: textOf(version, ...lines) });
-      callIn(bed, { pendingText: textOf(version, ...lines) });
-      assert.deepEqual(stored(bed), []);
+      const fixture = new MemberFixture(ON);
+      callIn(fixture, { config: textOf(version, ...lines) });
+      callIn(fixture, { pendingText: textOf(version, ...lines) });
+      assert.deepEqual(stored(fixture), []);
     }
   });
 
   it('is ignored if its configuration is older than the one that removed this server', () => {
-    const bed = new MemberFixture({ ...ON, configVersionMin: version + 1 });
-    callIn(bed, { config: textOf(version, NINE, THREE) });
-    assert.deepEqual(stored(bed), []);
+    const fixture = new MemberFixture({ ...ON, configVersionMin: version + 1 });
+    callIn(fixture, { config: textOf(version, NINE, THREE) });
+    assert.deepEqual(stored(fixture), []);
   });
 
   it('is accepted if its configuration has this server at the correct address', () => {
-    const bed = new MemberFixture(ON);
-    callIn(bed, { config: textOf(version, NINE, THREE) });
-    assert.deepEqual(stored(bed), ['committed 500000000']);
+    const fixture = new MemberFixture(ON);
+    callIn(fixture, { config: textOf(version, NINE, THREE) });
+    assert.deepEqual(stored(fixture), ['committed 500000000']);
     const other = new MemberFixture(ON);
     callIn(other, { pendingText: textOf(version, NINE, THREE) });
     assert.deepEqual(stored(other), ['proposed 500000000']);
@@ -117,10 +117,10 @@ describe('a server of another ensemble at our election port', () => {
       ['k4', []],
       ['h4', ['committed 500000000', 'proposed 500000001']],
     ] as const) {
-      const bed = new MemberFixture({ ...ON, ensemble });
-      callIn(bed, { config: textOf(version, NINE) }, 4, host);
-      callIn(bed, { pendingText: textOf(version + 1, elsewhere) }, 4, host);
-      assert.deepEqual(stored(bed), wanted);
+      const fixture = new MemberFixture({ ...ON, ensemble });
+      callIn(fixture, { config: textOf(version, NINE) }, 4, host);
+      callIn(fixture, { pendingText: textOf(version + 1, elsewhere) }, 4, host);
+      assert.deepEqual(stored(fixture), wanted);
     }
   });
 });
@@ -130,13 +130,13 @@ describe('a member at a known address', () => {
 
   it('is trusted when it reports a configuration with no known member', () => {
     const version = makeZxid(1, 7);
-    const bed = new MemberFixture(ON);
-    bed.voter = (sid, heard) => {
+    const fixture = new MemberFixture(ON);
+    fixture.voter = (sid, heard) => {
       const vote = voteFor(sid, 9, heard);
       return vote && { ...vote, pendingText: textOf(version, NINE) };
     };
-    bed.until(() => stored(bed).length > 0);
-    assert.deepEqual(stored(bed), ['proposed 100000007']);
+    fixture.until(() => stored(fixture).length > 0);
+    assert.deepEqual(stored(fixture), ['proposed 100000007']);
     const other = new MemberFixture(ON);
     other.voter = (sid, heard) => {
       return sid === 1 ? { ...heard, config: textOf(version, NINE) } : null;
@@ -147,9 +147,9 @@ describe('a member at a known address', () => {
 
   it('is still known after another server reports its previous address', () => {
     const moved = TWO.replace('3888', '3889');
-    const bed = new MemberFixture({ ...ON, ensemble: configOf(0, moved, THREE) });
-    callIn(bed, { config: textOf(makeZxid(1, 1), ...LINES) });
-    callIn(bed, { config: textOf(makeZxid(1, 7), moved) });
-    assert.deepEqual(stored(bed), ['committed 100000001', 'committed 100000007']);
+    const fixture = new MemberFixture({ ...ON, ensemble: configOf(0, moved, THREE) });
+    callIn(fixture, { config: textOf(makeZxid(1, 1), ...LINES) });
+    callIn(fixture, { config: textOf(makeZxid(1, 7), moved) });
+    assert.deepEqual(stored(fixture), ['committed 100000001', 'committed 100000007']);
   });
 });

@@ -32,11 +32,11 @@ function counts({ server }: ServerFixture): number[] {
 
 describe('a client that asks for an ensemble', () => {
   it('continues with unchanged identities if the name matches', () => {
-    const bed = bedOf(['east', 'west']);
-    const client = bed.client();
+    const fixture = bedOf(['east', 'west']);
+    const client = fixture.client();
     for (const [index, name] of ['east', 'west', '', null].entries()) ask(client, index, name);
     client.request(9, OpCode.whoAmI);
-    bed.run();
+    fixture.run();
     const replies = client.replies();
     assert.deepEqual(
       replies.map(({ xid, err }) => [xid, err]),
@@ -44,28 +44,28 @@ describe('a client that asks for an ensemble', () => {
     );
     assert.equal(replies[0]?.zxid, 0);
     assert.equal(client.connection.identities.length, 1);
-    assert.deepEqual(counts(bed), [2, 0, 2]);
+    assert.deepEqual(counts(fixture), [2, 0, 2]);
   });
 
   it('is closed silently if the name differs, and keeps its session', () => {
-    const bed = bedOf(['east']);
-    const client = bed.connect();
+    const fixture = bedOf(['east']);
+    const client = fixture.connect();
     const session = client.handshake();
     ask(client, -4, 'north');
     client.create(1, '/late');
-    bed.run();
+    fixture.run();
     assert.deepEqual([client.closed, client.raw().length], ['cut', 0]);
-    assert.deepEqual(bed.connect().handshake({ session }), session);
-    assert.deepEqual(counts(bed), [0, 1, 0]);
-    assert.equal(bed.server.stats.authFailedCount, 0);
+    assert.deepEqual(fixture.connect().handshake({ session }), session);
+    assert.deepEqual(counts(fixture), [0, 1, 0]);
+    assert.equal(fixture.server.stats.authFailedCount, 0);
   });
 
   it('is accepted with any name if the ensemble has none', () => {
-    const bed = bedOf(null);
-    const client = bed.client();
+    const fixture = bedOf(null);
+    const client = fixture.client();
     ask(client, -4, 'anything');
-    bed.run();
+    fixture.run();
     assert.deepEqual(client.xids(), [-4]);
-    assert.deepEqual(counts(bed), [0, 0, 1]);
+    assert.deepEqual(counts(fixture), [0, 0, 1]);
   });
 });

@@ -30,153 +30,153 @@ const { PROPOSAL, COMMIT, COMMITANDACTIVATE, DIFF, NEWLEADER, UPTODATE } = Packe
 
 describe('a follower that receives a proposed configuration', () => {
   it('acknowledges it only once it is durable', () => {
-    const [bed, link] = followerOf();
-    bed.isConfigStuck = true;
+    const [fixture, link] = followerOf();
+    fixture.isConfigStuck = true;
     link.say(PROPOSAL, z(1, 1), reconfig(z(1, 1), ONE, TWO, THREE, FOUR));
-    bed.run();
-    assert.deepEqual(stored(bed), ['proposed 100000001']);
+    fixture.run();
+    assert.deepEqual(stored(fixture), ['proposed 100000001']);
     assert.deepEqual(link.heard(), [], 'its log is on disk, what it must remember is not');
-    assert.equal(bed.peer.status().syncedZxid, z(1, 1));
-    bed.isConfigStuck = false;
-    bed.run();
+    assert.equal(fixture.peer.status().syncedZxid, z(1, 1));
+    fixture.isConfigStuck = false;
+    fixture.run();
     assert.deepEqual(link.heard(), ['ACK 100000001']);
-    assert.equal(bed.peer.status().configVersion, 0, 'it goes by the old one until the commit');
+    assert.equal(fixture.peer.status().configVersion, 0, 'it goes by the old one until the commit');
   });
 
   it('exits if it cannot be stored', () => {
-    const [bed, link] = followerOf();
-    bed.isConfigStuck = true;
+    const [fixture, link] = followerOf();
+    fixture.isConfigStuck = true;
     link.say(PROPOSAL, z(1, 1), reconfig(z(1, 1), ONE, TWO, THREE, FOUR));
-    bed.run();
-    bed.diskError = 'Cannot store it: no space';
-    bed.isConfigStuck = false;
-    bed.turn();
-    assert.equal(bed.exit?.reason, 'Cannot store it: no space');
+    fixture.run();
+    fixture.diskError = 'Cannot store it: no space';
+    fixture.isConfigStuck = false;
+    fixture.turn();
+    assert.equal(fixture.exit?.reason, 'Cannot store it: no space');
     assert.deepEqual(link.heard(), []);
   });
 
   it('uses it from the commit on, and keeps following', () => {
-    const [bed, link] = followerOf();
-    change(bed, link, 2, ONE, TWO, THREE, FOUR);
-    assert.deepEqual(stored(bed), ['proposed 100000001', 'committed 100000001']);
-    assert.equal(bed.configs.at(-1)?.isSettled, true);
-    const { role, configVersion, lastProcessedZxid } = bed.peer.status();
+    const [fixture, link] = followerOf();
+    change(fixture, link, 2, ONE, TWO, THREE, FOUR);
+    assert.deepEqual(stored(fixture), ['proposed 100000001', 'committed 100000001']);
+    assert.equal(fixture.configs.at(-1)?.isSettled, true);
+    const { role, configVersion, lastProcessedZxid } = fixture.peer.status();
     assert.deepEqual([role, configVersion, lastProcessedZxid], ['follower', z(1, 1), z(1, 1)]);
     assert.equal(link.closed, '');
   });
 
   it('keeps running if it cannot store the committed configuration, which others have', () => {
-    const [bed, link] = followerOf();
+    const [fixture, link] = followerOf();
     link.say(PROPOSAL, z(1, 1), reconfig(z(1, 1), ONE, TWO, THREE, FOUR));
-    bed.run();
-    bed.isConfigStuck = true;
+    fixture.run();
+    fixture.isConfigStuck = true;
     link.say(COMMITANDACTIVATE, z(1, 1), sidBytes(2));
-    bed.run();
-    bed.isConfigStuck = false;
-    bed.diskError = 'Cannot store it: no space';
-    bed.turn();
-    bed.diskError = null;
-    assert.equal(bed.exit, null);
-    assert.equal(bed.peer.status().configVersion, z(1, 1));
-    assert.ok(bed.says().includes('Cannot store it: no space'));
+    fixture.run();
+    fixture.isConfigStuck = false;
+    fixture.diskError = 'Cannot store it: no space';
+    fixture.turn();
+    fixture.diskError = null;
+    assert.equal(fixture.exit, null);
+    assert.equal(fixture.peer.status().configVersion, z(1, 1));
+    assert.ok(fixture.says().includes('Cannot store it: no space'));
   });
 
   it('ignores it if reconfigEnabled is false, and stays a follower', () => {
-    const [bed, link] = followerOf({ reconfigEnabled: false });
-    change(bed, link, 1, ONE, TWO);
-    assert.deepEqual(stored(bed), []);
-    const { role, configVersion, lastProcessedZxid } = bed.peer.status();
+    const [fixture, link] = followerOf({ reconfigEnabled: false });
+    change(fixture, link, 1, ONE, TWO);
+    assert.deepEqual(stored(fixture), []);
+    const { role, configVersion, lastProcessedZxid } = fixture.peer.status();
     assert.deepEqual([role, configVersion, lastProcessedZxid], ['follower', 0, z(1, 1)]);
-    assert.match(bed.says().join('\n'), /Configuration 0x100000001: Ignored/);
+    assert.match(fixture.says().join('\n'), /Configuration 0x100000001: Ignored/);
   });
 });
 
 describe('a member that joins while a configuration is pending', () => {
   it('acknowledges NEWLEADER only once the configuration in it is durable', () => {
-    const bed = new MemberFixture(ON);
-    const link = follow(bed, 1);
+    const fixture = new MemberFixture(ON);
+    const link = follow(fixture, 1);
     link.heard();
-    bed.isConfigStuck = true;
+    fixture.isConfigStuck = true;
     link.say(DIFF, 0);
     link.say(NEWLEADER, z(1, 0), utf8Encode(textOf(z(1, 0), ...LINES)));
-    bed.run();
-    assert.deepEqual(stored(bed), ['proposed 100000000']);
+    fixture.run();
+    assert.deepEqual(stored(fixture), ['proposed 100000000']);
     assert.deepEqual(link.heard(), []);
-    bed.isConfigStuck = false;
-    bed.run();
+    fixture.isConfigStuck = false;
+    fixture.run();
     assert.deepEqual(link.heard(), ['ACK 100000000']);
-    assert.equal(bed.peer.status().configVersion, 0);
+    assert.equal(fixture.peer.status().configVersion, 0);
     link.say(UPTODATE, -1);
-    bed.run();
-    assert.equal(bed.peer.status().configVersion, z(1, 0));
-    assert.deepEqual(stored(bed), ['proposed 100000000', 'committed 100000000']);
+    fixture.run();
+    assert.equal(fixture.peer.status().configVersion, z(1, 0));
+    assert.deepEqual(stored(fixture), ['proposed 100000000', 'committed 100000000']);
   });
 
   it('does not use a configuration that an Apache leader has only proposed', () => {
-    const bed = new MemberFixture(ON);
-    const link = follow(bed, 1);
+    const fixture = new MemberFixture(ON);
+    const link = follow(fixture, 1);
     const lines = [ONE, TWO, THREE, FOUR];
     link.say(DIFF, 0);
     link.say(PROPOSAL, z(1, 1), reconfig(z(1, 1), ...lines));
     link.say(NEWLEADER, z(1, 0), utf8Encode(textOf(z(1, 1), ...lines)));
-    bed.run();
+    fixture.run();
     link.say(UPTODATE, -1);
-    bed.run();
-    assert.equal(bed.peer.status().serving, true);
-    assert.equal(bed.peer.status().configVersion, 0);
+    fixture.run();
+    assert.equal(fixture.peer.status().serving, true);
+    assert.equal(fixture.peer.status().configVersion, 0);
     link.say(COMMITANDACTIVATE, z(1, 1), sidBytes(2));
-    bed.run();
-    assert.equal(bed.peer.status().configVersion, z(1, 1));
+    fixture.run();
+    assert.equal(fixture.peer.status().configVersion, z(1, 1));
   });
 
   it('drops an uncommitted configuration that the leader does not know', () => {
-    const bed = new MemberFixture({ ...ON, proposedEnsemble: configOf(z(1, 3), ONE, THREE) });
-    const link = follow(bed, 2);
+    const fixture = new MemberFixture({ ...ON, proposedEnsemble: configOf(z(1, 3), ONE, THREE) });
+    const link = follow(fixture, 2);
     link.say(DIFF, 0);
     link.say(NEWLEADER, z(2, 0), utf8Encode(textOf(z(2, 0), ...LINES)));
-    bed.run();
+    fixture.run();
     link.say(UPTODATE, -1);
-    bed.run();
-    assert.equal(bed.peer.status().configVersion, z(2, 0));
-    assert.equal(bed.configs.at(-1)?.isSettled, true);
+    fixture.run();
+    assert.equal(fixture.peer.status().configVersion, z(2, 0));
+    assert.equal(fixture.configs.at(-1)?.isSettled, true);
   });
 
   it('removes a stored proposal that was already committed when the process exited', () => {
     const config = configOf(z(1, 3), ...LINES);
-    const bed = new MemberFixture({ ...ON, ensemble: config, proposedEnsemble: config });
-    bed.run();
-    assert.deepEqual(stored(bed), ['withdrawn 100000003']);
-    assert.equal(bed.configs[0]?.isSettled, true);
+    const fixture = new MemberFixture({ ...ON, ensemble: config, proposedEnsemble: config });
+    fixture.run();
+    assert.deepEqual(stored(fixture), ['withdrawn 100000003']);
+    assert.equal(fixture.configs[0]?.isSettled, true);
   });
 
   it('leaves at UPTODATE if the new configuration changes its role', () => {
-    const bed = new MemberFixture(ON);
-    const link = follow(bed, 1);
+    const fixture = new MemberFixture(ON);
+    const link = follow(fixture, 1);
     const observer = THREE.replace('participant', 'observer');
     link.say(DIFF, 0);
     link.say(NEWLEADER, z(1, 0), utf8Encode(textOf(z(1, 0), ONE, TWO, observer)));
-    bed.run();
+    fixture.run();
     link.say(UPTODATE, -1);
-    bed.until(() => bed.quorum.length > 1 && bed.link.closed === '');
-    bed.run();
-    assert.deepEqual(bed.link.heard(), ['OBSERVERINFO 100000000']);
+    fixture.until(() => fixture.quorum.length > 1 && fixture.link.closed === '');
+    fixture.run();
+    assert.deepEqual(fixture.link.heard(), ['OBSERVERINFO 100000000']);
   });
 });
 
 describe('a member that looks for a leader', () => {
   it('counts votes under a committed configuration once it learns of it from others', () => {
-    const bed = new MemberFixture(ON);
+    const fixture = new MemberFixture(ON);
     const text = textOf(z(1, 4), ONE, TWO, THREE.replace('participant', 'observer'));
-    bed.voter = (sid, heard) => (sid === 1 ? { ...heard, leader: 1, config: text } : null);
-    bed.until(() => bed.peer.status().configVersion === z(1, 4));
-    assert.deepEqual(stored(bed), ['committed 100000004']);
+    fixture.voter = (sid, heard) => (sid === 1 ? { ...heard, leader: 1, config: text } : null);
+    fixture.until(() => fixture.peer.status().configVersion === z(1, 4));
+    assert.deepEqual(stored(fixture), ['committed 100000004']);
     const states: number[] = [];
-    bed.voter = (_sid, heard) => {
+    fixture.voter = (_sid, heard) => {
       states.push(heard.leader);
       assert.equal(heard.config, text);
       return null;
     };
-    bed.pass(3000);
+    fixture.pass(3000);
     assert.ok(states.length > 0);
     assert.ok(
       states.every((leader) => leader !== 3),
@@ -192,28 +192,28 @@ describe('a member that looks for a leader', () => {
       [{ reconfigEnabled: false }, newer],
     ];
     for (const [changes, text] of rows) {
-      const bed = new MemberFixture(changes);
-      const before = bed.peer.status().configVersion;
-      bed.voter = (_sid, heard) => ({ ...heard, config: text });
-      bed.pass(1000);
-      assert.equal(bed.peer.status().configVersion, before);
+      const fixture = new MemberFixture(changes);
+      const before = fixture.peer.status().configVersion;
+      fixture.voter = (_sid, heard) => ({ ...heard, config: text });
+      fixture.pass(1000);
+      assert.equal(fixture.peer.status().configVersion, before);
       assert.deepEqual(
-        stored(bed).filter((line) => line.startsWith('committed 100000004')),
+        stored(fixture).filter((line) => line.startsWith('committed 100000004')),
         [],
       );
     }
   });
 
   it('needs both quorums only if it may have acknowledged the proposed configuration', () => {
-    const [bed, link] = followerOf();
+    const [fixture, link] = followerOf();
     link.say(PROPOSAL, z(1, 1), reconfig(z(1, 1), THREE, FOUR));
-    bed.run();
-    bed.voter = AGREE;
-    bed.hangUp(link);
-    bed.pass(3000);
-    assert.equal(bed.peer.status().role, 'looking', 'server 4 has not spoken');
-    const asked = bed.configs.length;
-    assert.deepEqual(stored(bed).slice(asked - 1), ['proposed 100000001']);
+    fixture.run();
+    fixture.voter = AGREE;
+    fixture.hangUp(link);
+    fixture.pass(3000);
+    assert.equal(fixture.peer.status().role, 'looking', 'server 4 has not spoken');
+    const asked = fixture.configs.length;
+    assert.deepEqual(stored(fixture).slice(asked - 1), ['proposed 100000001']);
     const copy = new MemberFixture({ ...ON, proposedEnsemble: configOf(z(1, 7), THREE, FOUR) });
     copy.voter = AGREE;
     copy.until(() => copy.peer.status().role === 'leader');
@@ -221,29 +221,32 @@ describe('a member that looks for a leader', () => {
   });
 
   it('contacts members at their old and new addresses while it knows both', () => {
-    const [bed, link] = followerOf();
+    const [fixture, link] = followerOf();
     const moved = LINES.map((line) => line.replace(':3888', ':3889'));
     link.say(PROPOSAL, z(1, 1), reconfig(z(1, 1), ...moved));
-    bed.run();
+    fixture.run();
     const ensemble = configOf(z(1, 0), ...LINES);
-    const restarted = new MemberFixture({ ...ON, ensemble }, bed.disk.copy());
+    const restarted = new MemberFixture({ ...ON, ensemble }, fixture.disk.copy());
     for (const host of ['h1', 'h2']) restarted.deserted.add(`${host}:3888`);
     restarted.voter = AGREE;
     restarted.until(() => restarted.peer.status().role === 'leader');
   });
 
   it('recovers from its log a configuration that was removed from its files', () => {
-    const [bed, link] = followerOf();
+    const [fixture, link] = followerOf();
     link.say(PROPOSAL, z(1, 1), reconfig(z(1, 1), THREE, FOUR));
     link.say(COMMIT, z(1, 1));
-    bed.run();
+    fixture.run();
     const stale = configOf(z(1, 0), ...LINES);
-    const restarted = new MemberFixture({ ...ON, ensemble: stale }, bed.disk.copy());
+    const restarted = new MemberFixture({ ...ON, ensemble: stale }, fixture.disk.copy());
     restarted.voter = AGREE;
     restarted.pass(3000);
     assert.equal(restarted.peer.status().role, 'looking');
     assert.deepEqual(stored(restarted), ['proposed 100000001']);
-    const moved = new MemberFixture({ ...ON, ensemble: configOf(0, ...LINES) }, bed.disk.copy());
+    const moved = new MemberFixture(
+      { ...ON, ensemble: configOf(0, ...LINES) },
+      fixture.disk.copy(),
+    );
     moved.voter = AGREE;
     moved.until(() => moved.peer.status().role === 'leader');
   });

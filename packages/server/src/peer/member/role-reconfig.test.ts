@@ -35,12 +35,12 @@ import { ledBy2, MemberFixture } from '../member-fixture.test-kit.ts';
 const { PROPOSAL, COMMITANDACTIVATE, ACK } = PacketType;
 
 /** A client with a session, which takes the first transaction of the epoch. */
-function connected(bed: MemberFixture, ...links: readonly FixtureLink[]): FixtureClient {
-  const client = bed.connect();
+function connected(fixture: MemberFixture, ...links: readonly FixtureLink[]): FixtureClient {
+  const client = fixture.connect();
   client.greet({});
-  bed.run();
+  fixture.run();
   for (const link of links) link.say(ACK, z(1, 1));
-  bed.run();
+  fixture.run();
   assert.notEqual(client.response(), null);
   return client;
 }
@@ -56,193 +56,199 @@ function request(client: FixtureClient, joining: string | null, leaving: string 
 
 describe('a change of roles', () => {
   it('makes the designated member lead without an election', () => {
-    const [bed, link] = followerOf();
-    bed.voter = () => null;
-    change(bed, link, 3, ONE, THREE);
+    const [fixture, link] = followerOf();
+    fixture.voter = () => null;
+    change(fixture, link, 3, ONE, THREE);
     assert.equal(link.closed, 'by us');
-    assert.equal(bed.peer.status().role, 'leader');
-    assert.ok(bed.ports.has('quorum:2888'));
-    const follower = hello(bed, 1, 1);
+    assert.equal(fixture.peer.status().role, 'leader');
+    assert.ok(fixture.ports.has('quorum:2888'));
+    const follower = hello(fixture, 1, 1);
     assert.equal(follower.heard().at(-1), 'LEADERINFO 200000000');
   });
 
   it('makes learners wait for the new leader if its disk is slow', () => {
-    const [bed, link] = followerOf();
-    bed.voter = () => null;
-    bed.disk.isLogStuck = true;
-    change(bed, link, 3, ONE, THREE);
-    assert.equal(bed.peer.status().phase, 'settling');
-    const follower = hello(bed, 1, 1);
-    bed.pass(5000);
+    const [fixture, link] = followerOf();
+    fixture.voter = () => null;
+    fixture.disk.isLogStuck = true;
+    change(fixture, link, 3, ONE, THREE);
+    assert.equal(fixture.peer.status().phase, 'settling');
+    const follower = hello(fixture, 1, 1);
+    fixture.pass(5000);
     assert.equal(follower.closed, '');
-    bed.disk.isLogStuck = false;
-    bed.run();
+    fixture.disk.isLogStuck = false;
+    fixture.run();
     assert.equal(follower.heard().at(-1), 'LEADERINFO 200000000');
   });
 
   it('makes a member follow the designated leader without an election', () => {
-    const [bed, link] = followerOf();
-    bed.voter = () => null;
-    change(bed, link, 1, ONE, THREE);
+    const [fixture, link] = followerOf();
+    fixture.voter = () => null;
+    change(fixture, link, 1, ONE, THREE);
     assert.equal(link.closed, 'by us');
-    assert.deepEqual([bed.peer.status().role, bed.peer.status().leaderSid], ['follower', 1]);
-    assert.deepEqual(bed.link.heard(), ['FOLLOWERINFO 100000000']);
+    assert.deepEqual(
+      [fixture.peer.status().role, fixture.peer.status().leaderSid],
+      ['follower', 1],
+    );
+    assert.deepEqual(fixture.link.heard(), ['FOLLOWERINFO 100000000']);
   });
 
   it('turns a follower into an observer of the same leader', () => {
-    const [bed, link] = followerOf();
-    bed.voter = () => null;
-    change(bed, link, 2, ONE, TWO, THREE.replace('participant', 'observer'));
-    assert.equal(bed.peer.status().role, 'observer');
-    assert.deepEqual(bed.link.heard(), ['OBSERVERINFO 100000000']);
+    const [fixture, link] = followerOf();
+    fixture.voter = () => null;
+    change(fixture, link, 2, ONE, TWO, THREE.replace('participant', 'observer'));
+    assert.equal(fixture.peer.status().role, 'observer');
+    assert.deepEqual(fixture.link.heard(), ['OBSERVERINFO 100000000']);
   });
 
   it('keeps a removed member connected as a non-voting follower', () => {
-    const [bed, link] = followerOf();
-    change(bed, link, 2, ONE, TWO);
-    assert.deepEqual([bed.peer.status().role, link.closed], ['follower', '']);
+    const [fixture, link] = followerOf();
+    change(fixture, link, 2, ONE, TWO);
+    assert.deepEqual([fixture.peer.status().role, link.closed], ['follower', '']);
     link.say(PROPOSAL, z(1, 2), reconfig(z(1, 2), ONE, TWO));
-    bed.run();
+    fixture.run();
     assert.equal(link.heard().at(-1), 'ACK 100000002');
-    bed.voter = () => null;
-    bed.hangUp(link);
+    fixture.voter = () => null;
+    fixture.hangUp(link);
     const told: number[] = [];
-    bed.voter = (sid, heard) => {
+    fixture.voter = (sid, heard) => {
       told.push(sid);
       return heard.leader === SID_NONE ? ledBy2(1)(sid, heard) : null;
     };
-    bed.until(() => bed.peer.status().leaderSid === 2);
+    fixture.until(() => fixture.peer.status().leaderSid === 2);
     assert.ok(!told.includes(3));
   });
 
   it('starts an election if the designated member does not lead', () => {
-    const [bed, link] = followerOf();
-    bed.voter = () => null;
-    change(bed, link, 1, ONE, THREE);
-    bed.hangUp(bed.link);
-    bed.until(() => bed.peer.status().role === 'looking', 30_000);
-    assert.equal(bed.peer.status().configVersion, z(1, 1));
+    const [fixture, link] = followerOf();
+    fixture.voter = () => null;
+    change(fixture, link, 1, ONE, THREE);
+    fixture.hangUp(fixture.link);
+    fixture.until(() => fixture.peer.status().role === 'looking', 30_000);
+    assert.equal(fixture.peer.status().configVersion, z(1, 1));
   });
 });
 
 describe('a change of ports', () => {
   it('moves the client port and keeps the connections of the old one', () => {
-    const [bed, link] = followerOf();
-    assert.ok(bed.ports.has('client:2181'));
-    const client = bed.connect();
+    const [fixture, link] = followerOf();
+    assert.ok(fixture.ports.has('client:2181'));
+    const client = fixture.connect();
     client.greet({});
-    bed.run();
-    change(bed, link, 2, ONE, TWO, `${THREE};0.0.0.0:2199`);
-    assert.deepEqual([bed.ports.has('client:2181'), bed.ports.has('client:2199')], [false, true]);
+    fixture.run();
+    change(fixture, link, 2, ONE, TWO, `${THREE};0.0.0.0:2199`);
+    assert.deepEqual(
+      [fixture.ports.has('client:2181'), fixture.ports.has('client:2199')],
+      [false, true],
+    );
     assert.equal(client.closed, '');
-    bed.peer.onListenFailed('client', '0.0.0.0', 2199, 'EADDRINUSE');
-    bed.ports.delete('client:2199');
-    bed.run();
-    assert.equal(bed.exit, null, 'a server without that port is still of use');
-    bed.pass(1100);
-    assert.ok(bed.ports.has('client:2199'), 'it is tried again');
+    fixture.peer.onListenFailed('client', '0.0.0.0', 2199, 'EADDRINUSE');
+    fixture.ports.delete('client:2199');
+    fixture.run();
+    assert.equal(fixture.exit, null, 'a server without that port is still of use');
+    fixture.pass(1100);
+    assert.ok(fixture.ports.has('client:2199'), 'it is tried again');
   });
 
   it('moves the election port', () => {
-    const [bed, link] = followerOf();
-    change(bed, link, 2, ONE, TWO, THREE.replace('3888', '3999'));
-    const open = ['election:3888', 'election:3999'].map((name) => bed.ports.has(name));
+    const [fixture, link] = followerOf();
+    change(fixture, link, 2, ONE, TWO, THREE.replace('3888', '3999'));
+    const open = ['election:3888', 'election:3999'].map((name) => fixture.ports.has(name));
     assert.deepEqual(open, [false, true]);
-    assert.equal(bed.peer.status().role, 'follower');
+    assert.equal(fixture.peer.status().role, 'follower');
   });
 });
 
 describe('a leader that is asked to change the ensemble', () => {
   /** Server 3 leads epoch 1, with server 1 behind it. */
   function leader(changes: Partial<PeerConfig> = {}): [MemberFixture, FixtureLink] {
-    const bed = new MemberFixture({ ...ON, ...changes });
-    const link = lead(bed, 0, 0);
+    const fixture = new MemberFixture({ ...ON, ...changes });
+    const link = lead(fixture, 0, 0);
     link.heard();
-    return [bed, link];
+    return [fixture, link];
   }
 
   it('derives the version of an unversioned configuration from its epoch', () => {
-    const [bed] = leader();
-    assert.deepEqual(stored(bed), ['proposed 100000000', 'committed 100000000']);
-    assert.equal(bed.peer.status().configVersion, z(1, 0));
+    const [fixture] = leader();
+    assert.deepEqual(stored(fixture), ['proposed 100000000', 'committed 100000000']);
+    assert.equal(fixture.peer.status().configVersion, z(1, 0));
   });
 
   it('replies with the new configuration once both quorums have acknowledged it', () => {
-    const [bed, link] = leader();
-    const client = connected(bed, link);
+    const [fixture, link] = leader();
+    const client = connected(fixture, link);
     request(client, null, '2');
-    bed.run();
+    fixture.run();
     assert.deepEqual(client.replies(), []);
     link.say(ACK, z(1, 2));
-    bed.run();
+    fixture.run();
     const [reply] = client.replies();
     assert.equal(reply?.err, 'OK');
     const body = reply?.body ?? new Uint8Array(0);
     const { data } = readGetDataResponse(new JuteReader().reset(body, 0, body.length));
     const text = utf8Decode(data ?? body, 0, data?.length ?? 0);
     assert.equal(text, textOf(z(1, 2), ONE, THREE));
-    assert.equal(bed.peer.status().configVersion, z(1, 2));
-    assert.equal(bed.peer.status().role, 'leader');
+    assert.equal(fixture.peer.status().configVersion, z(1, 2));
+    assert.equal(fixture.peer.status().role, 'leader');
   });
 
   it('refuses a change that lacks a quorum, or while another is in progress', () => {
-    const [bed, link] = leader();
-    const client = connected(bed, link);
+    const [fixture, link] = leader();
+    const client = connected(fixture, link);
     request(client, 'server.4=h4:1:2:participant;5,server.5=h5:1:2:participant;5', null);
-    bed.run();
+    fixture.run();
     link.say(ACK, z(1, 2));
-    bed.run();
+    fixture.run();
     assert.equal(client.replies()[0]?.err, 'NEWCONFIGNOQUORUM');
     request(client, null, '2');
     request(client, null, '1');
-    bed.run();
+    fixture.run();
     link.say(ACK, z(1, 3));
     link.say(ACK, z(1, 4));
-    bed.run();
+    fixture.run();
     const errs = client.replies().map(({ err }) => err);
     assert.deepEqual(errs, ['OK', 'RECONFIGINPROGRESS']);
-    const refusals = bed.says().filter((line) => line.startsWith('Refusing a '));
+    const refusals = fixture.says().filter((line) => line.startsWith('Refusing a '));
     assert.match(refusals[0] ?? '', /new voters \(1, 2, 3, 4, 5\) are connected/);
     assert.match(refusals[1] ?? '', /another reconfiguration is in progress/);
   });
 
   it('designates a successor if it is removed, replies to the client, and follows', () => {
-    const [bed, link] = leader();
-    const second = joinLate(bed, 2);
-    const client = connected(bed, link, second);
+    const [fixture, link] = leader();
+    const second = joinLate(fixture, 2);
+    const client = connected(fixture, link, second);
     request(client, null, '3');
-    bed.run();
+    fixture.run();
     for (const one of [link, second]) {
       one.heard();
       one.say(ACK, z(1, 2));
     }
-    bed.run();
+    fixture.run();
     assert.equal(client.replies()[0]?.err, 'OK');
     const { type, data } = link.packets().at(-1) ?? assert.fail('It says nothing');
     assert.equal(type, COMMITANDACTIVATE);
     const named = new JuteReader().reset(data ?? sidBytes(0), 0, 8).number();
     assert.ok(named === 1 || named === 2);
-    bed.voter = () => null;
-    for (const one of [link, second]) bed.hangUp(one);
-    bed.until(() => bed.peer.status().role === 'follower');
-    assert.equal(bed.peer.status().leaderSid, named);
-    assert.deepEqual(bed.link.heard(), ['FOLLOWERINFO 100000000']);
-    assert.ok(!bed.ports.has('quorum:2888'));
+    fixture.voter = () => null;
+    for (const one of [link, second]) fixture.hangUp(one);
+    fixture.until(() => fixture.peer.status().role === 'follower');
+    assert.equal(fixture.peer.status().leaderSid, named);
+    assert.deepEqual(fixture.link.heard(), ['FOLLOWERINFO 100000000']);
+    assert.ok(!fixture.ports.has('quorum:2888'));
   });
 
   it('proposes nothing more once it has stepped down', () => {
-    const [bed, link] = leader();
-    const second = joinLate(bed, 2);
-    const client = connected(bed, link, second);
+    const [fixture, link] = leader();
+    const second = joinLate(fixture, 2);
+    const client = connected(fixture, link, second);
     request(client, null, '3');
-    bed.run();
+    fixture.run();
     for (const one of [link, second]) one.say(ACK, z(1, 2));
-    bed.run();
+    fixture.run();
     link.heard();
     forwardCreate(link, '/late');
-    bed.run();
+    fixture.run();
     assert.deepEqual(link.heard(), []);
-    bed.pass(3000);
-    assert.notEqual(bed.peer.status().role, 'leader');
+    fixture.pass(3000);
+    assert.notEqual(fixture.peer.status().role, 'leader');
   });
 });

@@ -23,33 +23,33 @@ function memberOfTwoAddresses(): MemberFixture {
 
 describe('a member with two addresses', () => {
   it('opens both ports on both addresses', () => {
-    const bed = memberOfTwoAddresses();
-    bed.run();
+    const fixture = memberOfTwoAddresses();
+    fixture.run();
     for (const port of ['election:3888', 'election:3889', 'quorum:2888', 'quorum:2889']) {
-      assert.ok(bed.ports.has(port), port);
+      assert.ok(fixture.ports.has(port), port);
     }
   });
 
   it('leads when one of its quorum addresses cannot be opened', () => {
-    const bed = memberOfTwoAddresses();
-    bed.run();
-    bed.peer.onListenFailed('quorum', 'k3', 2889, 'EADDRNOTAVAIL');
-    bed.voter = AGREE;
-    bed.until(() => bed.peer.status().role === 'leader');
-    bed.peer.onListenFailed('quorum', 'k3', 2889, 'EADDRNOTAVAIL');
-    bed.run();
-    assert.equal(bed.peer.status().role, 'leader');
-    bed.peer.onListenFailed('quorum', 'h3', 2888, 'EADDRNOTAVAIL');
-    bed.run();
-    assert.ok(bed.says().some((line) => /^Leaving LEADING: .*h3:2888.*/.test(line)));
+    const fixture = memberOfTwoAddresses();
+    fixture.run();
+    fixture.peer.onListenFailed('quorum', 'k3', 2889, 'EADDRNOTAVAIL');
+    fixture.voter = AGREE;
+    fixture.until(() => fixture.peer.status().role === 'leader');
+    fixture.peer.onListenFailed('quorum', 'k3', 2889, 'EADDRNOTAVAIL');
+    fixture.run();
+    assert.equal(fixture.peer.status().role, 'leader');
+    fixture.peer.onListenFailed('quorum', 'h3', 2888, 'EADDRNOTAVAIL');
+    fixture.run();
+    assert.ok(fixture.says().some((line) => /^Leaving LEADING: .*h3:2888.*/.test(line)));
   });
 
   it('keeps running if one election address cannot be opened, and exits if none can', () => {
-    const bed = memberOfTwoAddresses();
-    bed.taken.add('election:3889');
-    bed.pass(TRIES_MS);
-    assert.equal(bed.exit, null);
-    assert.ok(bed.says().some((line) => /k3:3889.*EADDRINUSE.*other addresses/.test(line)));
+    const fixture = memberOfTwoAddresses();
+    fixture.taken.add('election:3889');
+    fixture.pass(TRIES_MS);
+    assert.equal(fixture.exit, null);
+    assert.ok(fixture.says().some((line) => /k3:3889.*EADDRINUSE.*other addresses/.test(line)));
     const deaf = memberOfTwoAddresses();
     deaf.taken.add('election:3889').add('election:3888');
     deaf.pass(TRIES_MS);

@@ -48,11 +48,11 @@ describe('a host that is spelled in two ways', () => {
 
   it('does not reopen any port', () => {
     const ensemble = configOf(0, ONE, TWO, THREE.replace('h3', 'H3.'));
-    const [bed, link] = followerOf({ ensemble });
-    const opened = () => bed.says().filter((line) => line.startsWith('Listening')).length;
+    const [fixture, link] = followerOf({ ensemble });
+    const opened = () => fixture.says().filter((line) => line.startsWith('Listening')).length;
     const before = opened();
-    change(bed, link, 2, ONE, TWO, THREE);
-    assert.equal(bed.peer.status().configVersion, z(1, 1), textOf(z(1, 1), ONE, TWO, THREE));
+    change(fixture, link, 2, ONE, TWO, THREE);
+    assert.equal(fixture.peer.status().configVersion, z(1, 1), textOf(z(1, 1), ONE, TWO, THREE));
     assert.equal(opened(), before);
   });
 });

@@ -17,30 +17,30 @@ function floors(link: FixtureLink): number[] {
 }
 
 /** The floors that leave before the work begins. */
-function announced({ bed, link }: FollowerFixture): number[] {
-  bed.peer.ready.flushLinks = () => link.takeOutput();
-  bed.peer.state.database.bulk.beforeChanges(LONG_TURN_WORK);
+function announced({ fixture, link }: FollowerFixture): number[] {
+  fixture.peer.ready.flushLinks = () => link.takeOutput();
+  fixture.peer.state.database.bulk.beforeChanges(LONG_TURN_WORK);
   return floors(link);
 }
 
 describe('a follower before a long turn', () => {
   it('announces syncLimit at once, and returns to fast detection afterwards', () => {
     const follower = new FollowerFixture({ failureDetectionMs: 1500 });
-    const { bed, link } = follower;
+    const { fixture, link } = follower;
     const { syncLimitTicks, tickTimeMs } = configOf({});
     const ping = (): number[] => {
       link.say(PacketType.PING, 0, FLOOR_OF_ZERO);
-      bed.run();
+      fixture.run();
       return floors(link);
     };
     assert.deepEqual(ping(), [0]);
     assert.deepEqual(announced(follower), [syncLimitTicks * tickTimeMs]);
     // A leader of an earlier release does the same work without a word.
-    bed.pass(ANNOUNCEMENT_MS - 100);
+    fixture.pass(ANNOUNCEMENT_MS - 100);
     assert.deepEqual(ping(), [syncLimitTicks * tickTimeMs]);
-    bed.pass(200);
+    fixture.pass(200);
     assert.deepEqual(ping(), [0]);
-    bed.pass(1600);
+    fixture.pass(1600);
     assert.equal(link.closed, 'by us');
   });
 

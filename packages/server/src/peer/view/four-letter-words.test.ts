@@ -171,16 +171,16 @@ describe('the trace mask', () => {
   });
 
   it('follows its four-letter word on the connection', () => {
-    const bed = new ServerFixture();
-    const client = bed.connect();
+    const fixture = new ServerFixture();
+    const client = fixture.connect();
     client.sendRaw(Buffer.from('stm'));
-    bed.run();
+    fixture.run();
     client.sendRaw(Buffer.from('k\0\0\0\0\0\0\x01\0\n'));
-    bed.run();
+    fixture.run();
     assert.equal(Buffer.from(client.raw()).toString(), '256');
-    const short = bed.connect();
+    const short = fixture.connect();
     short.sendRaw(Buffer.from('stmk\0'));
-    bed.run();
+    fixture.run();
     assert.equal(short.raw().length, 0);
     assert.equal(short.closed, 'gently');
   });
@@ -203,15 +203,15 @@ describe('hash', () => {
   });
 
   it('shows the digest of the tree of the server', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
+    const fixture = new ServerFixture();
+    const client = fixture.client();
     for (let xid = 1; xid < 128; xid++) client.create(xid, `/n${xid}`);
-    bed.run();
-    assert.equal(bed.server.state.lastProcessedZxid, 128);
-    const { hi, lo } = bed.server.state.digest();
-    const asker = bed.connect();
+    fixture.run();
+    assert.equal(fixture.server.state.lastProcessedZxid, 128);
+    const { hi, lo } = fixture.server.state.digest();
+    const asker = fixture.connect();
     asker.sendRaw(Buffer.from('hash'));
-    bed.run();
+    fixture.run();
     assert.equal(Buffer.from(asker.raw()).toString(), `80: ${int64Decimal(hi | 0, lo | 0)}\n`);
   });
 });
@@ -233,51 +233,51 @@ describe('javaDouble', () => {
 
 describe('a four-letter word on a connection', () => {
   it('is answered without a header, then closed; what follows it is ignored', () => {
-    const bed = new ServerFixture();
+    const fixture = new ServerFixture();
     for (const tail of ['', '\n', '\r\n', 'stat', 'x'.repeat(5000)]) {
-      const client = bed.connect();
+      const client = fixture.connect();
       client.sendRaw(Buffer.from(`ruok${tail}`));
-      bed.run();
+      fixture.run();
       assert.equal(Buffer.from(client.raw()).toString(), 'imok');
       assert.equal(client.closed, 'gently');
     }
   });
 
   it('may arrive in pieces', () => {
-    const bed = new ServerFixture();
-    const client = bed.connect();
+    const fixture = new ServerFixture();
+    const client = fixture.connect();
     for (const letter of 'ruok') {
       client.sendRaw(Buffer.from(letter));
-      bed.run();
+      fixture.run();
     }
     assert.equal(Buffer.from(client.raw()).toString(), 'imok');
   });
 
   it('that is unknown closes the connection silently', () => {
-    const bed = new ServerFixture();
-    const client = bed.connect();
+    const fixture = new ServerFixture();
+    const client = fixture.connect();
     client.sendRaw(Buffer.from('what'));
-    bed.run();
+    fixture.run();
     assert.equal(client.closed, 'cut');
     assert.equal(client.raw().length, 0);
-    assert.equal(bed.server.stats.malformedRequestCount, 1);
+    assert.equal(fixture.server.stats.malformedRequestCount, 1);
   });
 
   it('is not recognized once the connection has a session', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
+    const fixture = new ServerFixture();
+    const client = fixture.client();
     client.sendRaw(Buffer.from('ruok'));
-    bed.run();
+    fixture.run();
     assert.equal(client.closed, 'cut');
     assert.equal(client.raw().length, 0);
   });
 
   it('shows the connection itself', () => {
-    const bed = new ServerFixture();
-    bed.client();
-    const client = bed.connect('10.0.0.9', 999);
+    const fixture = new ServerFixture();
+    fixture.client();
+    const client = fixture.connect('10.0.0.9', 999);
     client.sendRaw(Buffer.from('stat'));
-    bed.run();
+    fixture.run();
     const text = Buffer.from(client.raw()).toString();
     assert.match(text, /\n \/10\.0\.0\.9:999\[0\]\(queued=0,recved=1,sent=0\)\n/);
     assert.match(text, /\nConnections: 2\nOutstanding: 0\nZxid: 0x1\nMode: standalone\n/);
@@ -285,16 +285,16 @@ describe('a four-letter word on a connection', () => {
   });
 
   it('is answered while the server is not serving', () => {
-    const bed = new ServerFixture();
-    bed.endRole();
+    const fixture = new ServerFixture();
+    fixture.endRole();
     for (const [word, text] of [
       ['ruok', 'imok'],
       ['isro', 'null'],
       ['stat', 'This ZooKeeper instance is not currently serving requests\n'],
     ] as const) {
-      const client = bed.connect();
+      const client = fixture.connect();
       client.sendRaw(Buffer.from(word));
-      bed.run();
+      fixture.run();
       assert.equal(Buffer.from(client.raw()).toString(), text);
     }
   });

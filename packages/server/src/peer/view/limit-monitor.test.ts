@@ -9,7 +9,7 @@ import { ReportFixture } from '../report-fixture.test-kit.ts';
 
 const HOUR_MS = 3_600_000;
 
-class LimitBed extends ReportFixture {
+class LimitFixture extends ReportFixture {
   #client = this.client();
 
   constructor(changes: Partial<PeerConfig> = {}) {
@@ -65,15 +65,15 @@ const children = (parent: string, count: number, first = 0): string[] =>
 describe('a quota', () => {
   for (const enforceQuota of [true, false]) {
     it(`that is soft is logged once a minute, with enforceQuota=${enforceQuota}`, () => {
-      const bed = new LimitBed({ enforceQuota });
-      bed.setQuota('/q', 'count=10,bytes=-1');
-      assert.equal(bed.create(children('/q', 50)), 50);
-      assert.deepEqual(bed.warnings(), [
+      const fixture = new LimitFixture({ enforceQuota });
+      fixture.setQuota('/q', 'count=10,bytes=-1');
+      assert.equal(fixture.create(children('/q', 50)), 50);
+      assert.deepEqual(fixture.warnings(), [
         'Quota exceeded: /q [current count=11, softCountLimit=10]',
       ]);
-      bed.wait(60_000);
-      bed.create(['/q/late']);
-      assert.deepEqual(bed.warnings(), [
+      fixture.wait(60_000);
+      fixture.create(['/q/late']);
+      assert.deepEqual(fixture.warnings(), [
         'Quota exceeded: /q [current count=52, softCountLimit=10] ' +
           '(similar warnings suppressed: 40)',
       ]);
@@ -81,15 +81,15 @@ describe('a quota', () => {
   }
 
   it('that is hard refuses writes after the soft quota warning, and is counted', () => {
-    const bed = new LimitBed({ enforceQuota: true });
-    bed.setQuota('/app/a', 'count=-1,bytes=4=;byteHardLimit=10');
-    bed.setQuota('/app/b', 'count=7,bytes=100');
-    assert.equal(bed.create(children('/app/a', 100), 'xx'), 5);
-    assert.deepEqual(bed.warnings(), [
+    const fixture = new LimitFixture({ enforceQuota: true });
+    fixture.setQuota('/app/a', 'count=-1,bytes=4=;byteHardLimit=10');
+    fixture.setQuota('/app/b', 'count=7,bytes=100');
+    assert.equal(fixture.create(children('/app/a', 100), 'xx'), 5);
+    assert.deepEqual(fixture.warnings(), [
       'Quota exceeded: /app/a [current bytes=6, softByteLimit=4]',
       'Quota exceeded: /app/a [current bytes=12, hardByteLimit=10]',
     ]);
-    assert.deepEqual(bed.mntr(/^zk_(app|zabra)_quota/), [
+    assert.deepEqual(fixture.mntr(/^zk_(app|zabra)_quota/), [
       'zk_app_quota_count_limit_per_namespace\t6',
       'zk_app_quota_bytes_limit_per_namespace\t110',
       'zk_app_quota_count_usage_per_namespace\t7',
@@ -100,89 +100,92 @@ describe('a quota', () => {
   });
 
   it('that is hard but not enforced is logged with the name of the setting', () => {
-    const bed = new LimitBed();
-    bed.setQuota('/q', 'countHardLimit=1');
-    assert.equal(bed.create(['/q/a']), 1);
-    assert.match(bed.warnings().join(), /hardCountLimit=1\]\. .* enforceQuota is off$/);
-    assert.deepEqual(bed.mntr(/quota_exceeded/), []);
+    const fixture = new LimitFixture();
+    fixture.setQuota('/q', 'countHardLimit=1');
+    assert.equal(fixture.create(['/q/a']), 1);
+    assert.match(fixture.warnings().join(), /hardCountLimit=1\]\. .* enforceQuota is off$/);
+    assert.deepEqual(fixture.mntr(/quota_exceeded/), []);
   });
 
   it('among many that are exceeded does not flood the log', () => {
-    const bed = new LimitBed();
+    const fixture = new LimitFixture();
     for (const path of children('/many', 40)) {
-      bed.setQuota(path, 'count=1');
-      bed.create([`${path}/a`]);
+      fixture.setQuota(path, 'count=1');
+      fixture.create([`${path}/a`]);
     }
-    assert.equal(bed.warnings().length, 10);
+    assert.equal(fixture.warnings().length, 10);
   });
 });
 
 describe('a sequence counter', () => {
   it('is logged hourly from 75% and when exhausted, until its znode is deleted', () => {
-    const bed = new LimitBed();
+    const fixture = new LimitFixture();
     const raise = (cversion: number): void => {
-      const { database, lastProcessedZxid } = bed.server.state;
+      const { database, lastProcessedZxid } = fixture.server.state;
       database.tree.raiseParent('/locks', cversion, lastProcessedZxid);
-      bed.wait(1000);
+      fixture.wait(1000);
     };
-    bed.create(['/locks']);
+    fixture.create(['/locks']);
     raise(2 ** 30);
-    assert.deepEqual(bed.warnings(), []);
-    assert.deepEqual(bed.mntr(/sequence/), ['zk_zabra_sequence_used_ratio\t0.5']);
+    assert.deepEqual(fixture.warnings(), []);
+    assert.deepEqual(fixture.mntr(/sequence/), ['zk_zabra_sequence_used_ratio\t0.5']);
     raise(1_700_000_000);
-    bed.wait(1000);
+    fixture.wait(1000);
     const near = /^Approaching a limit: .* "\/locks" is at 1700000000 of 2147483647\. [^\n]*$/;
-    assert.match(bed.warnings().join('\n'), near);
-    bed.wait(HOUR_MS);
-    assert.match(bed.warnings().join('\n'), near);
+    assert.match(fixture.warnings().join('\n'), near);
+    fixture.wait(HOUR_MS);
+    assert.match(fixture.warnings().join('\n'), near);
     raise(0x7fffffff);
-    assert.match(bed.warnings().join(), /^Reached a limit: the sequence counter/);
-    assert.equal(bed.create(['/locks/n', '/locks/m'], '', CreateMode.EPHEMERAL_SEQUENTIAL), 0);
-    assert.match(bed.warnings().join('\n'), /^Refusing a sequential create under "\/locks".*$/);
-    bed.write(OpCode.delete, pathVersionBody('/locks', -1));
-    assert.deepEqual(bed.mntr(/sequence/), ['zk_zabra_sequence_used_ratio\t0']);
+    assert.match(fixture.warnings().join(), /^Reached a limit: the sequence counter/);
+    assert.equal(fixture.create(['/locks/n', '/locks/m'], '', CreateMode.EPHEMERAL_SEQUENTIAL), 0);
+    assert.match(fixture.warnings().join('\n'), /^Refusing a sequential create under "\/locks".*$/);
+    fixture.write(OpCode.delete, pathVersionBody('/locks', -1));
+    assert.deepEqual(fixture.mntr(/sequence/), ['zk_zabra_sequence_used_ratio\t0']);
   });
 });
 
 describe('a child list', () => {
   it('is logged from 75% of jute.maxbuffer, with the size of its reply', () => {
-    const bed = new LimitBed({ juteMaxBufferBytes: 40_000 });
+    const fixture = new LimitFixture({ juteMaxBufferBytes: 40_000 });
     const wide = children('/p', 300).map((path) => path.padEnd('/p/'.length + 96, 'x'));
-    bed.create(['/p', ...wide.slice(1)]);
-    bed.wait(1000);
-    assert.deepEqual(bed.warnings(), []);
-    bed.create(wide.slice(0, 1));
-    bed.wait(1000);
-    const reader = bed.client();
+    fixture.create(['/p', ...wide.slice(1)]);
+    fixture.wait(1000);
+    assert.deepEqual(fixture.warnings(), []);
+    fixture.create(wide.slice(0, 1));
+    fixture.wait(1000);
+    const reader = fixture.client();
     reader.request(1, OpCode.getChildren2, (w) => {
       w.string('/p');
       w.bool(false);
     });
-    bed.run();
+    fixture.run();
     const bytes = reader.frames()[0]?.length;
     const expected = `"/p" takes ${bytes} bytes, jute.maxbuffer is 40000`;
-    assert.match(bed.warnings().join(), new RegExp(`^Approaching a limit: .*${expected}`));
-    assert.deepEqual(bed.mntr(/child_list/), ['zk_zabra_child_list_used_ratio\t0.7522']);
+    assert.match(fixture.warnings().join(), new RegExp(`^Approaching a limit: .*${expected}`));
+    assert.deepEqual(fixture.mntr(/child_list/), ['zk_zabra_child_list_used_ratio\t0.7522']);
   });
 });
 
 describe('a transaction that is too large', () => {
   it('is logged with the settings, and a malformed request is not', () => {
-    const bed = new LimitBed({ juteMaxBufferBytes: 2000, juteExtraBytes: 1024 });
-    const client = bed.client();
-    bed.authenticate(client, 'digest', `${'u'.repeat(1500)}:password`);
-    assert.equal(bed.ask(client, OpCode.create, createBody(null)), 'MARSHALLINGERROR');
-    assert.deepEqual(bed.warnings(), []);
+    const fixture = new LimitFixture({ juteMaxBufferBytes: 2000, juteExtraBytes: 1024 });
+    const client = fixture.client();
+    fixture.authenticate(client, 'digest', `${'u'.repeat(1500)}:password`);
+    assert.equal(fixture.ask(client, OpCode.create, createBody(null)), 'MARSHALLINGERROR');
+    assert.deepEqual(fixture.warnings(), []);
     const auth = (perms: number) => ({ perms, scheme: 'auth', id: '' });
     // The ACL alone is too large; then only together with the data.
     for (const options of [
       { acl: [1, 2, 4].map(auth) },
       { acl: [auth(1)], data: 'x'.repeat(1900) },
     ]) {
-      const writer = bed.client();
-      bed.authenticate(writer, 'digest', `${'u'.repeat(1500)}:password`);
-      assert.equal(bed.ask(writer, OpCode.create, createBody('/a', options)), 'MARSHALLINGERROR');
-      assert.match(bed.warnings().join(), /exceeds 3024 bytes, the sum of jute.maxbuffer and/);
+      const writer = fixture.client();
+      fixture.authenticate(writer, 'digest', `${'u'.repeat(1500)}:password`);
+      assert.equal(
+        fixture.ask(writer, OpCode.create, createBody('/a', options)),
+        'MARSHALLINGERROR',
+      );
+      assert.match(fixture.warnings().join(), /exceeds 3024 bytes, the sum of jute.maxbuffer and/);
     }
   });
 });

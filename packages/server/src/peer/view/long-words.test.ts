@@ -167,68 +167,71 @@ describe('long four-letter words, compared with real servers', () => {
 });
 
 /** All that a connection gets for a word. */
-function ask(bed: ServerFixture, word: string): string {
-  const asker = bed.connect();
+function ask(fixture: ServerFixture, word: string): string {
+  const asker = fixture.connect();
   asker.sendRaw(Buffer.from(word));
-  bed.run();
+  fixture.run();
   assert.equal(asker.closed, 'gently');
   return Buffer.from(asker.raw()).toString();
 }
 
 describe('long four-letter words on a running server', () => {
   it('cons shows reply statistics, and crst resets them', () => {
-    const bed = new ServerFixture();
-    const client = bed.client(20_000);
+    const fixture = new ServerFixture();
+    const client = fixture.client(20_000);
     client.create(1, '/a');
-    bed.run();
+    fixture.run();
     client.getData(2, '/a');
-    bed.run();
+    fixture.run();
     const line = new RegExp(
       '^ /10\\.0\\.0\\.1:\\d+\\[1\\]\\(queued=0,recved=3,sent=3,sid=0x1[0-9a-f]+,lop=GETD,' +
         'est=\\d{13},to=20000,lcxid=0x2,lzxid=0x2,lresp=\\d+,llat=\\d+,minlat=0,avglat=\\d+,' +
         'maxlat=\\d+\\)\\n /10\\.0\\.0\\.1:\\d+\\[0\\]\\(queued=0,recved=1,sent=0\\)\\n\\n$',
     );
-    assert.match(ask(bed, 'cons'), line);
-    assert.equal(ask(bed, 'crst'), 'Connection stats reset.\n');
+    assert.match(ask(fixture, 'cons'), line);
+    assert.equal(ask(fixture, 'crst'), 'Connection stats reset.\n');
     const after = /recved=0,sent=0,sid=0x\w+,lop=NA,est=\d+,to=20000,lzxid=0xf{16},lresp=0,/;
-    assert.match(ask(bed, 'cons'), after);
+    assert.match(ask(fixture, 'cons'), after);
     client.request(-2, OpCode.ping);
-    bed.run();
-    assert.match(ask(bed, 'cons'), /lop=PING,est=\d+,to=20000,lzxid=0x2,lresp=\d+,llat=0,minlat=0/);
+    fixture.run();
+    assert.match(
+      ask(fixture, 'cons'),
+      /lop=PING,est=\d+,to=20000,lzxid=0x2,lresp=\d+,llat=0,minlat=0/,
+    );
   });
 
   it('cons of a new session and of a resumed one', () => {
-    const bed = new ServerFixture();
-    const client = bed.connect();
+    const fixture = new ServerFixture();
+    const client = fixture.connect();
     const session = client.handshake({ timeoutMs: 10_000 });
-    assert.match(ask(bed, 'cons'), /lop=SESS,est=\d+,to=10000,lcxid=0x0,lzxid=0x1,/);
-    const again = bed.connect();
+    assert.match(ask(fixture, 'cons'), /lop=SESS,est=\d+,to=10000,lcxid=0x0,lzxid=0x1,/);
+    const again = fixture.connect();
     again.handshake({ session, password: session?.password ?? null });
-    assert.match(ask(bed, 'cons'), /lop=null,est=\d+,to=10000,lcxid=0x0,lzxid=0x0,lresp=0,/);
+    assert.match(ask(fixture, 'cons'), /lop=null,est=\d+,to=10000,lcxid=0x0,lzxid=0x0,lresp=0,/);
   });
 
   it('dump lists sessions, ephemerals and connections', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
+    const fixture = new ServerFixture();
+    const client = fixture.client();
     client.create(1, '/e', null, 1);
-    bed.run();
+    fixture.run();
     const name = client.connection.session?.name;
-    const text = ask(bed, 'dump');
+    const text = ask(fixture, 'dump');
     assert.match(text, new RegExp(`^1 expire at at \\d+:\\n\\t${name}\\n`, 'm'));
     assert.match(text, new RegExp(`Sessions with Ephemerals \\(1\\):\\n${name}:\\n\\t/e\\n`));
     assert.match(text, new RegExp(`\\tip: /10\\.0\\.0\\.1:\\d+ sessionId: ${name}\\n`));
   });
 
   it('dump omits a connection that got its final reply but is still open', () => {
-    const bed = new ServerFixture();
-    bed.connect().connection.closeAfterFlush = true;
-    assert.equal(bed.clients.connectionCount, 1);
-    assert.match(ask(bed, 'dump'), /Connections Sets \(1\)\/\(1\):\n1 expire at /);
+    const fixture = new ServerFixture();
+    fixture.connect().connection.closeAfterFlush = true;
+    assert.equal(fixture.clients.connectionCount, 1);
+    assert.match(ask(fixture, 'dump'), /Connections Sets \(1\)\/\(1\):\n1 expire at /);
   });
 
   it('wchs counts only data watches', () => {
-    const bed = new ServerFixture();
-    const client = bed.client();
+    const fixture = new ServerFixture();
+    const client = fixture.client();
     client.getData(1, '/', true);
     client.request(2, OpCode.getChildren, (w) => {
       w.string('/zookeeper');
@@ -238,10 +241,10 @@ describe('long four-letter words on a running server', () => {
       w.string('/later');
       w.int(AddWatchMode.PERSISTENT_RECURSIVE);
     });
-    bed.run();
-    assert.equal(ask(bed, 'wchs'), '1 connections watching 2 paths\nTotal watches:2\n');
+    fixture.run();
+    assert.equal(ask(fixture, 'wchs'), '1 connections watching 2 paths\nTotal watches:2\n');
     client.hangUp();
-    assert.equal(ask(bed, 'wchs'), '0 connections watching 0 paths\nTotal watches:0\n');
+    assert.equal(ask(fixture, 'wchs'), '0 connections watching 0 paths\nTotal watches:0\n');
   });
 });
 
@@ -250,20 +253,20 @@ describe('a long answer', () => {
   const pathOf = (index: number) => `/watched/${String(index).padStart(30, '0')}`;
 
   it('is generated turn by turn at the speed of the network, while others are served', () => {
-    const bed = new ServerFixture();
-    const client = bed.client(1_000_000);
-    const { watches } = bed.server.state.database;
+    const fixture = new ServerFixture();
+    const client = fixture.client(1_000_000);
+    const { watches } = fixture.server.state.database;
     const { id } = client.connection;
     for (let index = 0; index < COUNT; index++) watches.add(pathOf(index), id, WatchMode.DATA);
-    const asker = bed.connect();
+    const asker = fixture.connect();
     asker.stopReading();
     asker.sendRaw(Buffer.from('wchc'));
     // Longer than a connection may be without a session.
-    bed.pass(15_000);
+    fixture.pass(15_000);
     const held = asker.connection.unsentBytes;
     assert.ok(held > 100_000 && held < 400_000, `${held} bytes wait`);
     client.create(1, '/a');
-    bed.run();
+    fixture.run();
     assert.deepEqual(client.xids(), [1], 'others are served');
     // Half of what was to be told is gone meanwhile, and something else has come.
     for (let index = 0; index < COUNT; index += 2) watches.remove(pathOf(index), id, 2);
@@ -271,7 +274,7 @@ describe('a long answer', () => {
       watches.add(`/other/${index}`, id, WatchMode.CHILD);
     }
     asker.startReading();
-    bed.run();
+    fixture.run();
     assert.equal(asker.closed, 'gently');
     const told = Buffer.from(asker.raw()).toString();
     const lines = told.split('\n');
@@ -285,41 +288,41 @@ describe('a long answer', () => {
   });
 
   it('takes at most a few thousand steps per turn', () => {
-    const bed = new ServerFixture();
-    const { watches } = bed.server.state.database;
+    const fixture = new ServerFixture();
+    const { watches } = fixture.server.state.database;
     for (let index = 0; index < COUNT; index++) watches.add(pathOf(index), 1, WatchMode.DATA);
-    const asker = bed.connect();
+    const asker = fixture.connect();
     asker.sendRaw(Buffer.from('wchc'));
     let turns = 0;
-    while (bed.turn()) turns++;
+    while (fixture.turn()) turns++;
     assert.ok(turns > 20 && turns < 200, `${turns} turns`);
   });
 
   it('starts with small steps, and takes full ones after a long turn', () => {
-    const bed = new ServerFixture();
-    const { watches } = bed.server.state.database;
-    const { id } = bed.client().connection;
+    const fixture = new ServerFixture();
+    const { watches } = fixture.server.state.database;
+    const { id } = fixture.client().connection;
     for (let index = 0; index < COUNT; index++) watches.add(pathOf(index), id, WatchMode.DATA);
-    const asker = bed.connect();
+    const asker = fixture.connect();
     const lineCount = () => Buffer.from(asker.raw()).toString().split('\n').length;
     asker.sendRaw(Buffer.from('wchc'));
-    for (let count = 0; count < 3; count++) bed.turn();
+    for (let count = 0; count < 3; count++) fixture.turn();
     assert.ok(lineCount() > 10 && lineCount() < 100, `${lineCount()} lines`);
-    bed.nowMs += 200;
-    bed.turn();
+    fixture.nowMs += 200;
+    fixture.turn();
     assert.ok(lineCount() > 1000, `${lineCount()} lines`);
   });
 
   it('stops when its client disconnects', () => {
-    const bed = new ServerFixture();
-    const { watches } = bed.server.state.database;
+    const fixture = new ServerFixture();
+    const { watches } = fixture.server.state.database;
     for (let index = 0; index < COUNT; index++) watches.add(pathOf(index), 1, WatchMode.DATA);
-    const asker = bed.connect();
+    const asker = fixture.connect();
     asker.sendRaw(Buffer.from('wchp'));
-    for (let count = 0; count < 3; count++) bed.turn();
+    for (let count = 0; count < 3; count++) fixture.turn();
     asker.hangUp();
-    bed.run();
-    assert.equal(bed.view.connectionCount, 0);
+    fixture.run();
+    assert.equal(fixture.view.connectionCount, 0);
   });
 });
 

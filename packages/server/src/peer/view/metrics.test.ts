@@ -10,10 +10,10 @@ import { ServerFixture } from '../server-fixture.test-kit.ts';
 /** As Prometheus wants them; the prefix `zk_` of `mntr` is not part of a name. */
 const NAME = /^[a-z][a-z0-9_]*$/;
 
-function mntr(bed: ServerFixture): string[][] {
-  const client = bed.connect();
+function mntr(fixture: ServerFixture): string[][] {
+  const client = fixture.connect();
   client.sendRaw(Buffer.from('mntr'));
-  bed.run();
+  fixture.run();
   const text = Buffer.from(client.raw()).toString();
   assert.ok(text.endsWith('\n'));
   return text
@@ -24,9 +24,9 @@ function mntr(bed: ServerFixture): string[][] {
 
 describe('the table of metrics', () => {
   it('has each name once, with a help text and a value', () => {
-    const bed = new MemberFixture();
-    lead(bed, 0, 0);
-    const rows = bed.peer.metrics();
+    const fixture = new MemberFixture();
+    lead(fixture, 0, 0);
+    const rows = fixture.peer.metrics();
     assert.ok(rows.length > 40, `only ${rows.length} metrics`);
     assert.equal(new Set(rows.map(({ name }) => name)).size, rows.length);
     for (const { name, help, kind, value, summary } of rows) {
@@ -62,8 +62,8 @@ describe('the table of metrics', () => {
   });
 
   it('counts how learners are synchronized, and what a learner receives', () => {
-    const value = (bed: MemberFixture, name: string): number | undefined =>
-      bed.peer.metrics().find((row) => row.name === name)?.value;
+    const value = (fixture: MemberFixture, name: string): number | undefined =>
+      fixture.peer.metrics().find((row) => row.name === name)?.value;
     const leader = new MemberFixture();
     lead(leader, 0, 0);
     joinLate(leader, 2);
@@ -77,32 +77,32 @@ describe('the table of metrics', () => {
   });
 
   it('distinguishes voters, observers and non-members, and counts pending syncs', () => {
-    const bed = new MemberFixture();
-    const link = lead(bed, 0, 0);
-    joinLate(bed, 2);
-    joinLate(bed, 77);
+    const fixture = new MemberFixture();
+    const link = lead(fixture, 0, 0);
+    joinLate(fixture, 2);
+    joinLate(fixture, 77);
     const value = (name: string): number | undefined =>
-      bed.peer.metrics().find((row) => row.name === name)?.value;
+      fixture.peer.metrics().find((row) => row.name === name)?.value;
     assert.equal(value('learners'), 3);
     assert.equal(value('synced_followers'), 2);
     assert.equal(value('synced_non_voting_followers'), 1);
     assert.equal(value('zabra_unjoined_followers'), 1);
     forwardCreate(link, '/a');
     forward(link, 0, 0, OpCode.sync, new Uint8Array(4));
-    bed.disk.isLogStuck = true;
-    bed.run();
+    fixture.disk.isLogStuck = true;
+    fixture.run();
     assert.equal(value('pending_syncs'), 1);
-    bed.disk.isLogStuck = false;
+    fixture.disk.isLogStuck = false;
     link.say(PacketType.ACK, makeZxid(1, 1));
-    bed.run();
+    fixture.run();
     assert.equal(value('pending_syncs'), 0);
   });
 
   it('is what mntr prints, each key once', () => {
-    const bed = new ServerFixture();
-    bed.client().create(1, '/a');
-    bed.run();
-    const lines = mntr(bed);
+    const fixture = new ServerFixture();
+    fixture.client().create(1, '/a');
+    fixture.run();
+    const lines = mntr(fixture);
     assert.deepEqual(lines.slice(0, 2), [
       ['zk_version', '3.9.5-zabra.test'],
       ['zk_server_state', 'standalone'],

@@ -16,26 +16,26 @@ const asking = looking(SID_NONE, 0, 2, 0);
 const question = looking(SID_NONE, 7, 1, ZXID_MIN);
 
 test('a query is answered, but the same answer is not repeated before the next poll', () => {
-  const bed = started(1);
-  assert.equal(bed.hear(9, question).length, 1);
-  assert.deepEqual(bed.hear(9, question), []);
-  assert.equal(bed.hear(8, question).length, 1, 'somebody else');
-  assert.equal(bed.hear(9, looking(SID_NONE, 7, 2, ZXID_MIN)).length, 1, 'of another round');
-  assert.equal(bed.hear(9, question).length, 1);
-  bed.now += 100;
-  assert.equal(bed.hear(9, question).length, 1, 'the next poll');
+  const fixture = started(1);
+  assert.equal(fixture.hear(9, question).length, 1);
+  assert.deepEqual(fixture.hear(9, question), []);
+  assert.equal(fixture.hear(8, question).length, 1, 'somebody else');
+  assert.equal(fixture.hear(9, looking(SID_NONE, 7, 2, ZXID_MIN)).length, 1, 'of another round');
+  assert.equal(fixture.hear(9, question).length, 1);
+  fixture.now += 100;
+  assert.equal(fixture.hear(9, question).length, 1, 'the next poll');
 });
 
 test('a query is answered immediately if the answer has changed', () => {
-  const bed = started(1);
-  assert.match(bed.hear(9, question)[0] ?? '', /LOOKING/);
-  bed.election.appoint(3, 5, 1);
-  assert.deepEqual(bed.hear(9, question), ['9 FOLLOWING 3 5 r1 e1']);
+  const fixture = started(1);
+  assert.match(fixture.hear(9, question)[0] ?? '', /LOOKING/);
+  fixture.election.appoint(3, 5, 1);
+  assert.deepEqual(fixture.hear(9, question), ['9 FOLLOWING 3 5 r1 e1']);
 });
 
 test('a message from a server that has found its leader is not a query', () => {
-  const bed = started(1);
-  assert.deepEqual(bed.hear(9, settled(FOLLOWING, 3, 1, 1)), []);
+  const fixture = started(1);
+  assert.deepEqual(fixture.hear(9, settled(FOLLOWING, 3, 1, 1)), []);
 });
 
 test('two servers do not answer each other forever', () => {

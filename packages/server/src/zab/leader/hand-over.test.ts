@@ -15,21 +15,21 @@ const SETTLED_MS = 100;
 const request = (body: string): Uint8Array => bytesOf(`0000000000000005 00000006 00000001 ${body}`);
 
 interface Ensemble {
-  readonly rig: LeaderFixture;
+  readonly fixture: LeaderFixture;
   readonly two: ScriptLink;
   readonly three: ScriptLink;
 }
 
 /** Leader 1 of epoch 1 with followers 2 and 3, all in step. */
 function ensemble(): Ensemble {
-  const rig = new LeaderFixture();
-  const two = rig.establish();
-  const three = rig.join(3, 0);
-  rig.ack(three, z(1, 0));
+  const fixture = new LeaderFixture();
+  const two = fixture.establish();
+  const three = fixture.join(3, 0);
+  fixture.ack(three, z(1, 0));
   three.takeHex();
-  rig.host.takeDeeds();
-  rig.host.now += SETTLED_MS;
-  return { rig, two, three };
+  fixture.host.takeDeeds();
+  fixture.host.now += SETTLED_MS;
+  return { fixture, two, three };
 }
 
 function told(link: ScriptLink): string[] {
@@ -43,32 +43,32 @@ function own(type: number, zxid: number, data = ''): string {
 const handOver = (sid: number, zxid: number): string =>
   own(OwnPacket.HAND_OVER, zxid, sid.toString(16).padStart(16, '0'));
 
-function commit(rig: LeaderFixture, links: readonly ScriptLink[], zxid: number): void {
-  for (const link of links) rig.ack(link, zxid);
-  rig.leader.broadcast?.onSynced(zxid);
+function commit(fixture: LeaderFixture, links: readonly ScriptLink[], zxid: number): void {
+  for (const link of links) fixture.ack(link, zxid);
+  fixture.leader.broadcast?.onSynced(zxid);
 }
 
 describe('a leader that transfers leadership', () => {
   it('prepares, drains, and notifies all learners after the last commit', () => {
-    const { rig, two, three } = ensemble();
-    const zxid = rig.propose();
-    assert.equal(rig.leader.handOver(-1), null);
-    assert.equal(rig.leader.isHandingOver, true);
+    const { fixture, two, three } = ensemble();
+    const zxid = fixture.propose();
+    assert.equal(fixture.leader.handOver(-1), null);
+    assert.equal(fixture.leader.isHandingOver, true);
     assert.deepEqual(told(three), [`PROPOSAL ${zxidToHex(zxid)} x`, own(OwnPacket.PREPARE, zxid)]);
-    rig.after(1);
-    rig.packet(two, OwnPacket.READY, zxid);
-    rig.after(1);
-    assert.deepEqual(rig.host.takeDeeds(), [], 'it waits for the one that is to lead');
-    rig.packet(three, OwnPacket.READY, zxid);
-    rig.after(1);
-    assert.deepEqual(rig.host.takeDeeds(), ['draining']);
-    commit(rig, [two], zxid);
-    rig.after(1);
-    assert.deepEqual(rig.host.takeDeeds(), [`commit ${zxidToHex(zxid)}`]);
-    rig.ack(three, zxid);
-    rig.after(1);
+    fixture.after(1);
+    fixture.packet(two, OwnPacket.READY, zxid);
+    fixture.after(1);
+    assert.deepEqual(fixture.host.takeDeeds(), [], 'it waits for the one that is to lead');
+    fixture.packet(three, OwnPacket.READY, zxid);
+    fixture.after(1);
+    assert.deepEqual(fixture.host.takeDeeds(), ['draining']);
+    commit(fixture, [two], zxid);
+    fixture.after(1);
+    assert.deepEqual(fixture.host.takeDeeds(), [`commit ${zxidToHex(zxid)}`]);
+    fixture.ack(three, zxid);
+    fixture.after(1);
     const reason = 'leave: transferred leadership to 3';
-    assert.deepEqual(rig.host.takeDeeds(), [`hand over to 3 at ${zxidToHex(zxid)}`, reason]);
+    assert.deepEqual(fixture.host.takeDeeds(), [`hand over to 3 at ${zxidToHex(zxid)}`, reason]);
     for (const link of [two, three]) {
       assert.deepEqual(told(link).slice(-2), [`COMMIT ${zxidToHex(zxid)}`, handOver(3, zxid)]);
       assert.notEqual(link.finishedFor, null);
@@ -77,10 +77,10 @@ describe('a leader that transfers leadership', () => {
   });
 
   it('chooses the largest up-to-date sid, or else the one that acknowledged most', () => {
-    const { rig, two, three } = ensemble();
-    const observer = rig.join(4, 0, PacketType.OBSERVERINFO);
-    rig.ack(observer, z(1, 0));
-    rig.leader.handOver(-1);
+    const { fixture, two, three } = ensemble();
+    const observer = fixture.join(4, 0, PacketType.OBSERVERINFO);
+    fixture.ack(observer, z(1, 0));
+    fixture.leader.handOver(-1);
     assert.ok(told(three).includes(own(OwnPacket.PREPARE, z(1, 0))));
     assert.deepEqual(told(two), []);
     // A proposal on its way costs nobody the lead, one that stays unanswered does.
@@ -89,23 +89,23 @@ describe('a leader that transfers leadership', () => {
       [150, true],
     ] as const) {
       const other = ensemble();
-      other.rig.ack(other.two, other.rig.propose());
-      other.rig.after(waitMs);
-      other.rig.leader.handOver(-1);
+      other.fixture.ack(other.two, other.fixture.propose());
+      other.fixture.after(waitMs);
+      other.fixture.leader.handOver(-1);
       const prepared = isSlow ? other.two : other.three;
       assert.ok(told(prepared).includes(own(OwnPacket.PREPARE, z(1, 1))), `${waitMs} ms`);
     }
-    assert.match(ensemble().rig.leader.handOver(4) ?? '', /no follower/);
+    assert.match(ensemble().fixture.leader.handOver(4) ?? '', /no follower/);
   });
 
   it('transfers leadership to the requested member, which may be itself', () => {
-    const { rig, two, three } = ensemble();
-    rig.packet(two, OwnPacket.REQUEST_LEADERSHIP, 0);
+    const { fixture, two, three } = ensemble();
+    fixture.packet(two, OwnPacket.REQUEST_LEADERSHIP, 0);
     assert.deepEqual(told(two), [own(OwnPacket.PREPARE, z(1, 0))]);
     const alone = ensemble();
-    assert.equal(alone.rig.leader.handOver(1), null);
-    alone.rig.after(1);
-    assert.deepEqual(alone.rig.host.takeDeeds(), [
+    assert.equal(alone.fixture.leader.handOver(1), null);
+    alone.fixture.after(1);
+    assert.deepEqual(alone.fixture.host.takeDeeds(), [
       'draining',
       `hand over to 1 at ${zxidToHex(z(1, 0))}`,
       'leave: transferred leadership to 1',
@@ -115,132 +115,139 @@ describe('a leader that transfers leadership', () => {
   });
 
   it('queues requests from learners meanwhile, and proposes them if it resumes', () => {
-    const { rig, two, three } = ensemble();
-    rig.leader.handOver(3);
-    const zxid = rig.propose();
-    rig.packet(three, OwnPacket.READY, 0);
-    rig.after(1);
-    rig.packet(two, PacketType.REQUEST, 0, request('61'));
-    assert.deepEqual(rig.host.takeDeeds(), ['draining']);
-    rig.leader.onLearnerClosed(three);
-    rig.after(1);
-    assert.deepEqual(rig.host.takeDeeds(), ['gone 3', 'leading on', 'request of 2: 0.5 6 1 a ']);
-    assert.equal(rig.leader.isHandingOver, false);
-    assert.match(rig.host.warnings.at(-1) ?? '', /leadership transfer to 3: 3 disconnected/);
-    commit(rig, [two], zxid);
-    assert.deepEqual(rig.host.takeDeeds(), [`commit ${zxidToHex(zxid)}`]);
+    const { fixture, two, three } = ensemble();
+    fixture.leader.handOver(3);
+    const zxid = fixture.propose();
+    fixture.packet(three, OwnPacket.READY, 0);
+    fixture.after(1);
+    fixture.packet(two, PacketType.REQUEST, 0, request('61'));
+    assert.deepEqual(fixture.host.takeDeeds(), ['draining']);
+    fixture.leader.onLearnerClosed(three);
+    fixture.after(1);
+    assert.deepEqual(fixture.host.takeDeeds(), [
+      'gone 3',
+      'leading on',
+      'request of 2: 0.5 6 1 a ',
+    ]);
+    assert.equal(fixture.leader.isHandingOver, false);
+    assert.match(fixture.host.warnings.at(-1) ?? '', /leadership transfer to 3: 3 disconnected/);
+    commit(fixture, [two], zxid);
+    assert.deepEqual(fixture.host.takeDeeds(), [`commit ${zxidToHex(zxid)}`]);
   });
 
   it('queues up to the in-flight limit of its learners, and keeps leading beyond that', () => {
-    const { rig, two, three } = ensemble();
-    rig.host.limits.queueBytesMax = 20 << 20;
-    rig.leader.handOver(3);
-    rig.propose();
-    rig.packet(three, OwnPacket.READY, 0);
-    rig.after(1);
+    const { fixture, two, three } = ensemble();
+    fixture.host.limits.queueBytesMax = 20 << 20;
+    fixture.leader.handOver(3);
+    fixture.propose();
+    fixture.packet(three, OwnPacket.READY, 0);
+    fixture.after(1);
     const large = new Uint8Array(1 << 20);
-    for (let count = 0; count < 20; count++) rig.packet(two, PacketType.REQUEST, 0, large);
-    assert.deepEqual(rig.host.takeDeeds(), ['draining']);
-    rig.host.onLearnerRequest = ({ sid }) => rig.host.deeds.push(`request of ${sid}`);
-    rig.packet(two, PacketType.REQUEST, 0, large);
+    for (let count = 0; count < 20; count++) fixture.packet(two, PacketType.REQUEST, 0, large);
+    assert.deepEqual(fixture.host.takeDeeds(), ['draining']);
+    fixture.host.onLearnerRequest = ({ sid }) => fixture.host.deeds.push(`request of ${sid}`);
+    fixture.packet(two, PacketType.REQUEST, 0, large);
     const requests = Array.from({ length: 21 }, () => 'request of 2');
-    assert.deepEqual(rig.host.takeDeeds(), ['leading on', ...requests]);
+    assert.deepEqual(fixture.host.takeDeeds(), ['leading on', ...requests]);
   });
 
   it('keeps leading if the successor is not ready, or the last commits do not complete', () => {
-    const { rig, three } = ensemble();
-    rig.host.limits.syncLimitTicks = 100;
-    rig.leader.handOver(3);
-    rig.after(999);
-    assert.equal(rig.leader.isHandingOver, true);
-    rig.after(1);
-    assert.equal(rig.leader.isHandingOver, false);
-    assert.deepEqual(rig.host.takeDeeds(), [], 'nothing ever stood still');
-    rig.leader.handOver(3);
-    rig.propose();
-    rig.packet(three, OwnPacket.READY, 0);
-    rig.after(1);
-    rig.after(1000);
-    assert.deepEqual(rig.host.takeDeeds(), ['draining', 'leading on']);
+    const { fixture, three } = ensemble();
+    fixture.host.limits.syncLimitTicks = 100;
+    fixture.leader.handOver(3);
+    fixture.after(999);
+    assert.equal(fixture.leader.isHandingOver, true);
+    fixture.after(1);
+    assert.equal(fixture.leader.isHandingOver, false);
+    assert.deepEqual(fixture.host.takeDeeds(), [], 'nothing ever stood still');
+    fixture.leader.handOver(3);
+    fixture.propose();
+    fixture.packet(three, OwnPacket.READY, 0);
+    fixture.after(1);
+    fixture.after(1000);
+    assert.deepEqual(fixture.host.takeDeeds(), ['draining', 'leading on']);
   });
 
   it('waits a moment for a learner that is being synchronised', () => {
-    const { rig, two, three } = ensemble();
-    rig.leader.onLearnerClosed(two);
-    const again = rig.join(2, 0);
+    const { fixture, two, three } = ensemble();
+    fixture.leader.onLearnerClosed(two);
+    const again = fixture.join(2, 0);
     again.takeHex();
-    rig.host.takeDeeds();
-    rig.leader.handOver(3);
-    rig.packet(three, OwnPacket.READY, 0);
-    rig.after(1);
-    assert.deepEqual(rig.host.takeDeeds(), []);
-    rig.ack(again, z(1, 0));
-    rig.after(SETTLED_MS - 1);
-    assert.deepEqual(rig.host.takeDeeds(), [], 'it says which clients it has kept');
-    rig.after(1);
-    assert.deepEqual(rig.host.takeDeeds().slice(0, 1), ['draining']);
+    fixture.host.takeDeeds();
+    fixture.leader.handOver(3);
+    fixture.packet(three, OwnPacket.READY, 0);
+    fixture.after(1);
+    assert.deepEqual(fixture.host.takeDeeds(), []);
+    fixture.ack(again, z(1, 0));
+    fixture.after(SETTLED_MS - 1);
+    assert.deepEqual(fixture.host.takeDeeds(), [], 'it says which clients it has kept');
+    fixture.after(1);
+    assert.deepEqual(fixture.host.takeDeeds().slice(0, 1), ['draining']);
     assert.deepEqual(told(again).slice(-1), [handOver(3, z(1, 0))]);
   });
 
   it('does not start with an Apache follower, in a reconfiguration, or before leading', () => {
-    const { rig } = ensemble();
-    const java = rig.javaHello(4);
-    rig.ackEpoch(java, 0, 0);
-    rig.ack(java, z(1, 0));
-    assert.equal(rig.leader.handOver(-1), 'server 4 is an Apache member');
+    const { fixture } = ensemble();
+    const java = fixture.javaHello(4);
+    fixture.ackEpoch(java, 0, 0);
+    fixture.ack(java, z(1, 0));
+    assert.equal(fixture.leader.handOver(-1), 'server 4 is an Apache member');
     const between = ensemble();
-    between.rig.host.verifiers = [...between.rig.host.verifiers, ...between.rig.host.verifiers];
-    assert.equal(between.rig.leader.handOver(-1), 'a reconfiguration is in progress');
+    between.fixture.host.verifiers = [
+      ...between.fixture.host.verifiers,
+      ...between.fixture.host.verifiers,
+    ];
+    assert.equal(between.fixture.leader.handOver(-1), 'a reconfiguration is in progress');
     const fresh = new LeaderFixture();
     assert.equal(fresh.leader.handOver(-1), 'this server is not the leader');
     assert.equal(fresh.leader.drainAway(), false);
   });
 
   it('drains and closes after the last commit if there is an Apache follower', () => {
-    const { rig, two } = ensemble();
-    const java = rig.javaHello(4);
-    rig.ackEpoch(java, 0, 0);
-    rig.ack(java, z(1, 0));
-    rig.host.takeDeeds();
+    const { fixture, two } = ensemble();
+    const java = fixture.javaHello(4);
+    fixture.ackEpoch(java, 0, 0);
+    fixture.ack(java, z(1, 0));
+    fixture.host.takeDeeds();
     java.takeHex();
-    const zxid = rig.propose();
+    const zxid = fixture.propose();
     assert.deepEqual(told(java).length, 1);
-    assert.equal(rig.leader.drainAway(), true);
-    rig.after(1);
-    assert.deepEqual(rig.host.takeDeeds(), ['draining']);
-    commit(rig, [two], zxid);
-    rig.after(1);
-    assert.deepEqual(rig.host.takeDeeds().slice(-1), ['leave: all proposals are committed']);
+    assert.equal(fixture.leader.drainAway(), true);
+    fixture.after(1);
+    assert.deepEqual(fixture.host.takeDeeds(), ['draining']);
+    commit(fixture, [two], zxid);
+    fixture.after(1);
+    assert.deepEqual(fixture.host.takeDeeds().slice(-1), ['leave: all proposals are committed']);
     assert.deepEqual(told(java), [`COMMIT ${zxidToHex(zxid)}`], 'nothing that it does not know');
     assert.notEqual(java.finishedFor, null);
   });
 
   it('does not notify an Apache member that joined after the transfer started', () => {
-    const { rig, three } = ensemble();
-    assert.equal(rig.leader.handOver(3), null);
-    const java = rig.javaHello(4);
-    rig.ackEpoch(java, 0, 0);
-    rig.ack(java, z(1, 0));
+    const { fixture, three } = ensemble();
+    assert.equal(fixture.leader.handOver(3), null);
+    const java = fixture.javaHello(4);
+    fixture.ackEpoch(java, 0, 0);
+    fixture.ack(java, z(1, 0));
     java.takeHex();
-    rig.packet(three, OwnPacket.READY, 0);
-    rig.after(SETTLED_MS);
-    rig.after(1);
-    assert.deepEqual(rig.host.takeDeeds().slice(-1), ['leave: transferred leadership to 3']);
+    fixture.packet(three, OwnPacket.READY, 0);
+    fixture.after(SETTLED_MS);
+    fixture.after(1);
+    assert.deepEqual(fixture.host.takeDeeds().slice(-1), ['leave: transferred leadership to 3']);
     assert.deepEqual(told(three).slice(-1), [handOver(3, z(1, 0))]);
     assert.deepEqual(told(java), []);
     assert.notEqual(java.finishedFor, null);
   });
 
   it('reports a moved session to a Zabra server, but not to an Apache server', () => {
-    const { rig, two } = ensemble();
-    const java = rig.javaHello(4);
-    rig.ackEpoch(java, 0, 0);
-    rig.ack(java, z(1, 0));
+    const { fixture, two } = ensemble();
+    const java = fixture.javaHello(4);
+    fixture.ackEpoch(java, 0, 0);
+    fixture.ack(java, z(1, 0));
     java.takeHex();
-    const [first, , third] = [...rig.leader.handlers.values()];
-    rig.leader.broadcast?.onSessionMoved(first as object, 7, 8);
-    rig.leader.broadcast?.onSessionMoved(third as object, 7, 8);
-    rig.leader.broadcast?.onSessionMoved({}, 7, 8);
+    const [first, , third] = [...fixture.leader.handlers.values()];
+    fixture.leader.broadcast?.onSessionMoved(first as object, 7, 8);
+    fixture.leader.broadcast?.onSessionMoved(third as object, 7, 8);
+    fixture.leader.broadcast?.onSessionMoved({}, 7, 8);
     assert.deepEqual(told(two), [own(OwnPacket.SESSION_MOVED, ZXID_NONE, '0000000700000008')]);
     assert.deepEqual(told(java), []);
   });
@@ -248,50 +255,53 @@ describe('a leader that transfers leadership', () => {
 
 describe('a leader whose learner has kept its client connections', () => {
   it('reports for each session whether another server now owns it', () => {
-    const { rig, two } = ensemble();
+    const { fixture, two } = ensemble();
     for (const lo of ['8', '9']) {
-      rig.packet(two, OwnPacket.KEPT_SESSION, ZXID_NONE, bytesOf(`000000070000000${lo}`));
+      fixture.packet(two, OwnPacket.KEPT_SESSION, ZXID_NONE, bytesOf(`000000070000000${lo}`));
     }
-    assert.deepEqual(rig.host.takeDeeds(), ['kept by 2: 7.8', 'kept by 2: 7.9']);
+    assert.deepEqual(fixture.host.takeDeeds(), ['kept by 2: 7.8', 'kept by 2: 7.9']);
     assert.deepEqual(told(two), [
       `REVALIDATE ${zxidToHex(ZXID_NONE)} 000000070000000801`,
       `REVALIDATE ${zxidToHex(ZXID_NONE)} 000000070000000900`,
     ]);
-    rig.packet(two, OwnPacket.KEPT_SESSION, ZXID_NONE, bytesOf('00000007'));
+    fixture.packet(two, OwnPacket.KEPT_SESSION, ZXID_NONE, bytesOf('00000007'));
     assert.match(two.closedFor ?? '', /KEPT_SESSION is too short/);
   });
 });
 
 /** As `ensemble`, with few zxids. */
-function brief(zxidsPerEpoch: number, javaSid: number): { rig: LeaderFixture; step: () => void } {
-  const rig = new LeaderFixture();
-  rig.host.limits.zxidsPerEpoch = zxidsPerEpoch;
-  const two = rig.establish();
+function brief(
+  zxidsPerEpoch: number,
+  javaSid: number,
+): { fixture: LeaderFixture; step: () => void } {
+  const fixture = new LeaderFixture();
+  fixture.host.limits.zxidsPerEpoch = zxidsPerEpoch;
+  const two = fixture.establish();
   if (javaSid > 0) {
-    const java = rig.javaHello(javaSid);
-    rig.ackEpoch(java, 0, 0);
-    rig.ack(java, z(1, 0));
-    rig.host.takeDeeds();
+    const java = fixture.javaHello(javaSid);
+    fixture.ackEpoch(java, 0, 0);
+    fixture.ack(java, z(1, 0));
+    fixture.host.takeDeeds();
   }
-  rig.host.now += SETTLED_MS;
+  fixture.host.now += SETTLED_MS;
   const step = (): void => {
-    commit(rig, [two], rig.propose());
-    rig.after(1);
+    commit(fixture, [two], fixture.propose());
+    fixture.after(1);
   };
-  return { rig, step };
+  return { fixture, step };
 }
 
-const ends = (rig: LeaderFixture): string[] =>
-  rig.host.takeDeeds().filter((deed) => !deed.startsWith('commit'));
+const ends = (fixture: LeaderFixture): string[] =>
+  fixture.host.takeDeeds().filter((deed) => !deed.startsWith('commit'));
 
 describe('an epoch that runs out of zxids', () => {
   it('ends with a leadership transfer to the same leader while a quarter of them is left', () => {
-    const { rig, step } = brief(64, -1);
+    const { fixture, step } = brief(64, -1);
     for (let count = 1; count < 48; count++) step();
-    assert.deepEqual(ends(rig), []);
+    assert.deepEqual(ends(fixture), []);
     step();
     const zxid = zxidToHex(z(1, 48));
-    assert.deepEqual(ends(rig), [
+    assert.deepEqual(ends(fixture), [
       'draining',
       `hand over to 1 at ${zxid}`,
       'leave: transferred leadership to 1',
@@ -299,33 +309,36 @@ describe('an epoch that runs out of zxids', () => {
   });
 
   it('drains at the very end if there is an Apache follower', () => {
-    const { rig, step } = brief(64, 3);
+    const { fixture, step } = brief(64, 3);
     for (let count = 1; count < 63; count++) step();
-    assert.deepEqual(ends(rig), []);
-    assert.match(rig.host.warnings.join(), /16 zxids .* a new epoch: server 3 is an Apache member/);
+    assert.deepEqual(ends(fixture), []);
+    assert.match(
+      fixture.host.warnings.join(),
+      /16 zxids .* a new epoch: server 3 is an Apache member/,
+    );
     step();
-    assert.deepEqual(ends(rig), ['draining', 'leave: all proposals are committed']);
+    assert.deepEqual(ends(fixture), ['draining', 'leave: all proposals are committed']);
   });
 
   it('always ends at the last zxid (S21)', () => {
-    const { rig } = brief(64, -1);
-    for (let count = 1; count < 64; count++) rig.propose();
-    assert.deepEqual(ends(rig), []);
-    rig.propose();
-    assert.deepEqual(ends(rig), ['leave: the zxid counter is exhausted']);
+    const { fixture } = brief(64, -1);
+    for (let count = 1; count < 64; count++) fixture.propose();
+    assert.deepEqual(ends(fixture), []);
+    fixture.propose();
+    assert.deepEqual(ends(fixture), ['leave: the zxid counter is exhausted']);
   });
 });
 
 /** A learner that serves, with a history up to 2:1. */
 function learner(): LearnerFixture {
-  const rig = new LearnerFixture();
-  rig.serve();
-  rig.hear(PacketType.PROPOSAL, z(2, 1), 'x');
-  rig.hear(PacketType.COMMIT, z(2, 1));
-  rig.learner.onSynced(z(2, 1));
-  rig.link.take();
-  rig.host.takeDeeds();
-  return rig;
+  const fixture = new LearnerFixture();
+  fixture.serve();
+  fixture.hear(PacketType.PROPOSAL, z(2, 1), 'x');
+  fixture.hear(PacketType.COMMIT, z(2, 1));
+  fixture.learner.onSynced(z(2, 1));
+  fixture.link.take();
+  fixture.host.takeDeeds();
+  return fixture;
 }
 
 function sidData(sid: number): Uint8Array {
@@ -336,28 +349,28 @@ function sidData(sid: number): Uint8Array {
 
 describe('a learner whose leader transfers leadership', () => {
   it('prepares to lead when the leader requests it', () => {
-    const rig = learner();
-    rig.hear(OwnPacket.PREPARE, z(2, 1));
-    assert.deepEqual(rig.host.takeDeeds(), ['prepare to lead']);
-    assert.deepEqual(rig.link.take(), [own(OwnPacket.READY, z(2, 1))]);
-    assert.equal(rig.learner.phase, 'broadcast');
+    const fixture = learner();
+    fixture.hear(OwnPacket.PREPARE, z(2, 1));
+    assert.deepEqual(fixture.host.takeDeeds(), ['prepare to lead']);
+    assert.deepEqual(fixture.link.take(), [own(OwnPacket.READY, z(2, 1))]);
+    assert.equal(fixture.learner.phase, 'broadcast');
   });
 
   it('switches to the next leader', () => {
-    const rig = learner();
-    rig.hear(OwnPacket.HAND_OVER, z(2, 1), sidData(7));
-    assert.deepEqual(rig.host.takeDeeds(), [
+    const fixture = learner();
+    fixture.hear(OwnPacket.HAND_OVER, z(2, 1), sidData(7));
+    assert.deepEqual(fixture.host.takeDeeds(), [
       `hand over to 7 at ${zxidToHex(z(2, 1))}`,
       'leave: the leader is transferring leadership to 7',
     ]);
-    assert.deepEqual(rig.host.warnings, []);
+    assert.deepEqual(fixture.host.warnings, []);
   });
 
   it('also switches at the start of an epoch in which nothing was proposed', () => {
-    const rig = new LearnerFixture();
-    rig.serve();
-    rig.hear(OwnPacket.HAND_OVER, z(2, 0), sidData(7));
-    assert.deepEqual(rig.host.takeDeeds(), [
+    const fixture = new LearnerFixture();
+    fixture.serve();
+    fixture.hear(OwnPacket.HAND_OVER, z(2, 0), sidData(7));
+    assert.deepEqual(fixture.host.takeDeeds(), [
       `hand over to 7 at ${zxidToHex(0)}`,
       'leave: the leader is transferring leadership to 7',
     ]);
@@ -373,13 +386,13 @@ describe('a learner whose leader transfers leadership', () => {
     short.hear(OwnPacket.HAND_OVER, z(2, 1), bytesOf('00000001'));
     const empty = learner();
     empty.hear(OwnPacket.HAND_OVER, z(2, 1));
-    for (const [rig, why] of [
+    for (const [fixture, why] of [
       [open, /with proposals outstanding/],
       [lost, /HAND_OVER is at 0x200000002, beyond 0x200000001/],
       [short, /HAND_OVER is too short/],
       [empty, /HAND_OVER is too short/],
     ] as const) {
-      const deeds = rig.host.takeDeeds();
+      const deeds = fixture.host.takeDeeds();
       assert.equal(deeds.length, 1, deeds.join());
       assert.match(deeds[0] ?? '', why);
       assert.match(deeds[0] ?? '', /^leave: /);
@@ -387,18 +400,18 @@ describe('a learner whose leader transfers leadership', () => {
   });
 
   it('learns which session has moved, and requests the leadership itself', () => {
-    const rig = learner();
-    rig.hear(OwnPacket.SESSION_MOVED, 0, bytesOf('0000000700000008'));
-    assert.deepEqual(rig.host.takeDeeds(), ['moved 7.8']);
-    rig.learner.handOver?.requestLeadership();
-    assert.deepEqual(rig.link.take(), [own(OwnPacket.REQUEST_LEADERSHIP, 0)]);
-    rig.hear(OwnPacket.SESSION_MOVED, 0, bytesOf('00000007'));
-    assert.match(rig.host.takeDeeds().join(), /leave: .*SESSION_MOVED is too short/);
+    const fixture = learner();
+    fixture.hear(OwnPacket.SESSION_MOVED, 0, bytesOf('0000000700000008'));
+    assert.deepEqual(fixture.host.takeDeeds(), ['moved 7.8']);
+    fixture.learner.handOver?.requestLeadership();
+    assert.deepEqual(fixture.link.take(), [own(OwnPacket.REQUEST_LEADERSHIP, 0)]);
+    fixture.hear(OwnPacket.SESSION_MOVED, 0, bytesOf('00000007'));
+    assert.match(fixture.host.takeDeeds().join(), /leave: .*SESSION_MOVED is too short/);
   });
 
   it('disconnects from a leader that sends a packet that only learners may send', () => {
-    const rig = learner();
-    rig.hear(OwnPacket.READY, 0);
-    assert.match(rig.host.takeDeeds().join(), /leave: .*only a leader accepts/);
+    const fixture = learner();
+    fixture.hear(OwnPacket.READY, 0);
+    assert.match(fixture.host.takeDeeds().join(), /leave: .*only a leader accepts/);
   });
 });

@@ -31,82 +31,94 @@ function requestOf(opcode: number, body: string): Uint8Array {
 }
 
 test('the first leader of three sends each message only after its state is on disk', () => {
-  const rig = new LeaderFixture();
-  const { host } = rig;
-  rig.leader.onLearnerClosed(rig.connect());
+  const fixture = new LeaderFixture();
+  const { host } = fixture;
+  fixture.leader.onLearnerClosed(fixture.connect());
   assert.deepEqual(host.takeDeeds(), ['gone -1']);
-  assert.equal(rig.leader.epoch, -1);
-  const link = rig.hello(2);
-  assert.equal(rig.leader.epoch, 1);
+  assert.equal(fixture.leader.epoch, -1);
+  const link = fixture.hello(2);
+  assert.equal(fixture.leader.epoch, 1);
   assert.deepEqual(host.storage.takeAsked(), ['acceptedEpoch 1']);
   assert.deepEqual(link.take(), [], 'LEADERINFO waits for acceptedEpoch');
-  rig.stored();
+  fixture.stored();
   assert.deepEqual(link.take(), [`LEADERINFO 100000000 00010000${ZABR}`]);
-  rig.ackEpoch(link, 0, 0);
+  fixture.ackEpoch(link, 0, 0);
   assert.deepEqual(host.storage.takeAsked(), ['sync'], 'the log before the epoch');
-  rig.stored();
+  fixture.stored();
   assert.deepEqual(host.storage.takeAsked(), ['currentEpoch 1']);
   assert.deepEqual(link.take(), []);
-  assert.equal(rig.leader.phase, 'discovery');
-  rig.stored();
-  assert.equal(rig.leader.phase, 'synchronization');
+  assert.equal(fixture.leader.phase, 'discovery');
+  fixture.stored();
+  assert.equal(fixture.leader.phase, 'synchronization');
   assert.deepEqual(link.take(), ['DIFF 0', 'NEWLEADER 100000000 cfg']);
   assert.deepEqual(host.takeDeeds(), []);
-  rig.ack(link, z(1, 0));
+  fixture.ack(link, z(1, 0));
   assert.deepEqual(host.takeDeeds(), ['established 1']);
   assert.deepEqual(link.take(), ['UPTODATE ffffffffffffffff']);
-  assert.equal(rig.leader.phase, 'broadcast');
+  assert.equal(fixture.leader.phase, 'broadcast');
 });
 
 test('a lone voter is its own quorum', () => {
-  const rig = new LeaderFixture();
-  rig.host.ensemble = configOf('server.1=a:1:2');
-  rig.host.verifiers = [makeVerifier(rig.host.ensemble)];
-  assert.equal(rig.leader.epoch, 1);
-  for (let step = 0; step < 3; step++) rig.stored();
-  assert.equal(rig.leader.established, true);
-  const zxid = rig.propose();
-  rig.host.takeDeeds();
-  rig.leader.broadcast?.onSynced(zxid);
-  assert.deepEqual(rig.host.takeDeeds(), ['commit 100000001']);
+  const fixture = new LeaderFixture();
+  fixture.host.ensemble = configOf('server.1=a:1:2');
+  fixture.host.verifiers = [makeVerifier(fixture.host.ensemble)];
+  assert.equal(fixture.leader.epoch, 1);
+  for (let step = 0; step < 3; step++) fixture.stored();
+  assert.equal(fixture.leader.established, true);
+  const zxid = fixture.propose();
+  fixture.host.takeDeeds();
+  fixture.leader.broadcast?.onSynced(zxid);
+  assert.deepEqual(fixture.host.takeDeeds(), ['commit 100000001']);
 });
 
 test('the new epoch is one more than the highest accepted epoch reported by a member', () => {
-  const rig = new LeaderFixture();
-  rig.hello(4, 9, PacketType.OBSERVERINFO);
-  rig.hello(9, 50);
-  assert.equal(rig.leader.epoch, -1, 'neither an observer nor a stranger makes a quorum');
-  rig.hello(3, 7);
-  assert.equal(rig.leader.epoch, 10, 'a member that observes raises it, a stranger does not');
+  const fixture = new LeaderFixture();
+  fixture.hello(4, 9, PacketType.OBSERVERINFO);
+  fixture.hello(9, 50);
+  assert.equal(fixture.leader.epoch, -1, 'neither an observer nor a stranger makes a quorum');
+  fixture.hello(3, 7);
+  assert.equal(fixture.leader.epoch, 10, 'a member that observes raises it, a stranger does not');
 });
 
 test('the first packet of a learner decides whether it is admitted', () => {
-  const rows: [string, (rig: LeaderFixture) => ScriptLink, RegExp | null][] = [
-    ['a Zabra follower', (rig) => rig.hello(3), null],
-    ['an Apache follower', (rig) => rig.javaHello(3), null],
-    ['a server outside the configuration', (rig) => rig.javaHello(77), null],
-    ['our own sid', (rig) => rig.hello(1), /it has the same sid as this server/],
-    ['an old protocol', (rig) => rig.javaHello(3, 1), /predates ZooKeeper 3\.4/],
-    ['a newer configuration', (rig) => rig.javaHello(3, 0x10000, z(1, 1)), /newer than ours/],
-    ['an epoch far beyond', (rig) => rig.hello(3, 65537), /accepted epoch 65537 is far beyond/],
-    ['the last epoch', (rig) => rig.hello(3, EPOCH_MAX), /accepted epoch is 2097151 or more/],
+  const rows: [string, (fixture: LeaderFixture) => ScriptLink, RegExp | null][] = [
+    ['a Zabra follower', (fixture) => fixture.hello(3), null],
+    ['an Apache follower', (fixture) => fixture.javaHello(3), null],
+    ['a server outside the configuration', (fixture) => fixture.javaHello(77), null],
+    ['our own sid', (fixture) => fixture.hello(1), /it has the same sid as this server/],
+    ['an old protocol', (fixture) => fixture.javaHello(3, 1), /predates ZooKeeper 3\.4/],
+    [
+      'a newer configuration',
+      (fixture) => fixture.javaHello(3, 0x10000, z(1, 1)),
+      /newer than ours/,
+    ],
+    [
+      'an epoch far beyond',
+      (fixture) => fixture.hello(3, 65537),
+      /accepted epoch 65537 is far beyond/,
+    ],
+    [
+      'the last epoch',
+      (fixture) => fixture.hello(3, EPOCH_MAX),
+      /accepted epoch is 2097151 or more/,
+    ],
   ];
   for (const [name, hello, wanted] of rows) {
     const link = hello(new LeaderFixture());
     if (wanted === null) assert.equal(link.closedFor, null, name);
     else assert.match(String(link.closedFor), wanted, name);
   }
-  const rig = new LeaderFixture();
-  const link = rig.connect();
-  rig.packet(link, PacketType.ACK, 0);
+  const fixture = new LeaderFixture();
+  const link = fixture.connect();
+  fixture.packet(link, PacketType.ACK, 0);
   assert.match(String(link.closedFor), /its first packet is ACK/);
 });
 
 test('a leader does not start if no epoch number is left', () => {
-  const rig = new LeaderFixture();
-  rig.host.storage.acceptedEpoch = EPOCH_MAX;
-  assert.equal(rig.leader.phase, 'over');
-  assert.match(rig.host.takeDeeds().join(), /leave: the epoch has reached its maximum/);
+  const fixture = new LeaderFixture();
+  fixture.host.storage.acceptedEpoch = EPOCH_MAX;
+  assert.equal(fixture.leader.phase, 'over');
+  assert.match(fixture.host.takeDeeds().join(), /leave: the epoch has reached its maximum/);
 });
 
 test('a learner that is ahead is refused until there is a quorum, and accepted afterwards', () => {
@@ -118,56 +130,56 @@ test('a learner that is ahead is refused until there is a quorum, and accepted a
     [-1, z(9, 9), null],
   ];
   for (const [epoch, zxid, wanted] of rows) {
-    const rig = new LeaderFixture();
-    rig.host.holds([z(3, 3), z(3, 4)], 3);
-    const link = rig.hello(2, 3);
-    rig.stored();
-    rig.ackEpoch(link, epoch, zxid);
+    const fixture = new LeaderFixture();
+    fixture.host.holds([z(3, 3), z(3, 4)], 3);
+    const link = fixture.hello(2, 3);
+    fixture.stored();
+    fixture.ackEpoch(link, epoch, zxid);
     if (wanted !== null) assert.match(String(link.closedFor), wanted);
     else assert.equal(link.closedFor, null);
     const counts = wanted === null && epoch >= 0;
-    assert.equal(rig.host.storage.takeAsked().includes('sync'), counts);
+    assert.equal(fixture.host.storage.takeAsked().includes('sync'), counts);
   }
-  const rig = new LeaderFixture();
-  rig.host.holds([z(3, 3), z(3, 4)], 3);
-  rig.establish(rig.hello(2, 3));
-  const late = rig.hello(3, 3);
-  rig.ackEpoch(late, 3, z(3, 9));
+  const fixture = new LeaderFixture();
+  fixture.host.holds([z(3, 3), z(3, 4)], 3);
+  fixture.establish(fixture.hello(2, 3));
+  const late = fixture.hello(3, 3);
+  fixture.ackEpoch(late, 3, z(3, 9));
   assert.equal(late.take()[1], 'TRUNC 300000004 x');
 });
 
 test('a leader steps down immediately if too many members are ahead of it', () => {
-  const rig = new LeaderFixture();
-  const [two, three] = [rig.hello(2, 3), rig.hello(3, 3)];
-  rig.stored();
-  rig.host.takeDeeds();
-  rig.ackEpoch(two, 3, z(3, 4));
-  assert.equal(rig.leader.isOver, false, 'another may be less far');
-  rig.ackEpoch(three, 3, z(3, 4));
-  assert.match(rig.host.takeDeeds().join(), /leave: too many members are ahead of this server/);
+  const fixture = new LeaderFixture();
+  const [two, three] = [fixture.hello(2, 3), fixture.hello(3, 3)];
+  fixture.stored();
+  fixture.host.takeDeeds();
+  fixture.ackEpoch(two, 3, z(3, 4));
+  assert.equal(fixture.leader.isOver, false, 'another may be less far');
+  fixture.ackEpoch(three, 3, z(3, 4));
+  assert.match(fixture.host.takeDeeds().join(), /leave: too many members are ahead of this server/);
 });
 
 test('requests, sessions and touches from learners reach the server intact', () => {
-  const rig = new LeaderFixture();
-  const two = rig.establish();
+  const fixture = new LeaderFixture();
+  const two = fixture.establish();
   const auth = [{ scheme: 'ip', id: '127.0.0.1' }];
   const request = requestOf(OpCode.create, 'body');
-  rig.leader.onPacket(two, packetOf(PacketType.REQUEST, -1, request, auth));
+  fixture.leader.onPacket(two, packetOf(PacketType.REQUEST, -1, request, auth));
   const w = new JuteWriter();
   for (const lo of [1, 2]) {
     w.reset();
     w.long(5, lo);
     w.int(4000);
-    rig.packet(two, PacketType.REVALIDATE, -1, w.toBytes());
+    fixture.packet(two, PacketType.REVALIDATE, -1, w.toBytes());
   }
   w.reset();
   for (const lo of [1, 2]) {
     w.long(5, lo);
     w.int(4000);
   }
-  rig.packet(two, PacketType.PING, z(1, 0), w.toBytes());
-  rig.packet(two, 99, 0, null);
-  assert.deepEqual(rig.host.takeDeeds(), [
+  fixture.packet(two, PacketType.PING, z(1, 0), w.toBytes());
+  fixture.packet(two, 99, 0, null);
+  assert.deepEqual(fixture.host.takeDeeds(), [
     'request of 2: 5.1 77 1 body ip:127.0.0.1',
     'revalidate of 2: 5.1',
     'revalidate of 2: 5.2',
@@ -191,61 +203,61 @@ test('a malformed packet closes the connection of the learner', () => {
     [PacketType.REVALIDATE, short, /REVALIDATE is too short/],
   ];
   for (const [type, data, wanted] of rows) {
-    const rig = new LeaderFixture();
-    const link = rig.establish();
-    rig.packet(link, type, 0, data);
+    const fixture = new LeaderFixture();
+    const link = fixture.establish();
+    fixture.packet(link, type, 0, data);
     assert.match(String(link.closedFor), wanted);
   }
-  const rig = new LeaderFixture();
-  const link = rig.hello(2);
-  rig.ackEpoch(link, 0, 0);
+  const fixture = new LeaderFixture();
+  const link = fixture.hello(2);
+  fixture.ackEpoch(link, 0, 0);
   assert.match(String(link.closedFor), /too early/);
-  const other = rig.hello(3);
-  rig.stored();
-  rig.packet(other, PacketType.ACKEPOCH, 0, new Uint8Array(3));
+  const other = fixture.hello(3);
+  fixture.stored();
+  fixture.packet(other, PacketType.ACKEPOCH, 0, new Uint8Array(3));
   assert.match(String(other.closedFor), /expected a complete ACKEPOCH/);
 });
 
 test('pings are sent every half tick, and the quorum is checked every tick', () => {
-  const rig = new LeaderFixture();
-  const two = rig.establish();
-  rig.propose();
+  const fixture = new LeaderFixture();
+  const two = fixture.establish();
+  fixture.propose();
   two.take();
   for (let ms = 0; ms < 300; ms += 10) {
-    if (ms % 100 === 0) rig.packet(two, PacketType.PING, 0, new Uint8Array(0));
-    rig.after(10);
+    if (ms % 100 === 0) fixture.packet(two, PacketType.PING, 0, new Uint8Array(0));
+    fixture.after(10);
   }
   assert.equal(two.take().filter((line) => line.startsWith('PING 100000001')).length, 6);
-  rig.leader.onLearnerClosed(two);
-  rig.host.takeDeeds();
-  rig.after(50);
-  rig.after(50);
-  assert.deepEqual(rig.host.takeDeeds(), ['leave: a quorum of followers no longer answers']);
-  assert.equal(rig.leader.phase, 'over');
+  fixture.leader.onLearnerClosed(two);
+  fixture.host.takeDeeds();
+  fixture.after(50);
+  fixture.after(50);
+  assert.deepEqual(fixture.host.takeDeeds(), ['leave: a quorum of followers no longer answers']);
+  assert.equal(fixture.leader.phase, 'over');
 });
 
 test('a voter that joined as an observer does not count toward the quorum of the leader', () => {
-  const rig = new LeaderFixture();
-  const two = rig.establish();
-  const three = rig.join(3, z(1, 0), PacketType.OBSERVERINFO);
-  rig.ack(three, z(1, 0));
-  rig.leader.onLearnerClosed(two);
-  rig.host.takeDeeds();
-  rig.after(50);
-  rig.after(50);
-  assert.deepEqual(rig.host.takeDeeds(), ['leave: a quorum of followers no longer answers']);
+  const fixture = new LeaderFixture();
+  const two = fixture.establish();
+  const three = fixture.join(3, z(1, 0), PacketType.OBSERVERINFO);
+  fixture.ack(three, z(1, 0));
+  fixture.leader.onLearnerClosed(two);
+  fixture.host.takeDeeds();
+  fixture.after(50);
+  fixture.after(50);
+  assert.deepEqual(fixture.host.takeDeeds(), ['leave: a quorum of followers no longer answers']);
 });
 
 test('a follower that is being synchronised counts as live for initLimit and syncLimit', () => {
-  const rig = new LeaderFixture();
-  const two = rig.establish();
-  rig.leader.onLearnerClosed(two);
-  const again = rig.hello(2);
-  rig.host.limits.initLimitTicks = 100;
-  rig.host.takeDeeds();
-  rig.after(1400);
-  rig.after(100);
-  assert.deepEqual(rig.host.takeDeeds(), [
+  const fixture = new LeaderFixture();
+  const two = fixture.establish();
+  fixture.leader.onLearnerClosed(two);
+  const again = fixture.hello(2);
+  fixture.host.limits.initLimitTicks = 100;
+  fixture.host.takeDeeds();
+  fixture.after(1400);
+  fixture.after(100);
+  assert.deepEqual(fixture.host.takeDeeds(), [
     'gone 2',
     'leave: a quorum of followers no longer answers',
   ]);
@@ -253,142 +265,142 @@ test('a follower that is being synchronised counts as live for initLimit and syn
 });
 
 test('learners that are late are closed', () => {
-  const rig = new LeaderFixture();
-  const two = rig.establish();
-  const three = rig.join(3, z(1, 0));
-  rig.ack(three, z(1, 0));
-  const mute = rig.connect();
-  const half = rig.join(9, z(1, 0));
-  rig.propose();
+  const fixture = new LeaderFixture();
+  const two = fixture.establish();
+  const three = fixture.join(3, z(1, 0));
+  fixture.ack(three, z(1, 0));
+  const mute = fixture.connect();
+  const half = fixture.join(9, z(1, 0));
+  fixture.propose();
   const answer = (): void => {
-    for (const link of [two, three]) rig.packet(link, PacketType.PING, 0, new Uint8Array(0));
+    for (const link of [two, three]) fixture.packet(link, PacketType.PING, 0, new Uint8Array(0));
   };
   for (let ms = 0; ms < 500; ms += 50) {
     answer();
-    rig.after(50);
+    fixture.after(50);
   }
-  rig.ack(two, z(1, 1));
+  fixture.ack(two, z(1, 1));
   answer();
-  rig.after(50);
+  fixture.after(50);
   assert.match(String(three.closedFor), /did not acknowledge a proposal/);
   assert.equal(two.closedFor, null);
   for (let ms = 0; ms < 500; ms += 50) {
     answer();
-    rig.after(50);
+    fixture.after(50);
   }
   assert.match(String(mute.closedFor), /it did not respond in state "hello"/);
   assert.match(String(half.closedFor), /it did not respond in state "sync"/);
-  for (let ms = 0; ms < 550; ms += 50) rig.after(50);
+  for (let ms = 0; ms < 550; ms += 50) fixture.after(50);
   assert.match(String(two.closedFor), /it was silent for 550 ms/);
-  assert.equal(rig.leader.phase, 'over');
+  assert.equal(fixture.leader.phase, 'over');
 });
 
 test('each phase before broadcast times out after initLimit, and the leader steps down', () => {
-  const steps: [RegExp, (rig: LeaderFixture) => void][] = [
+  const steps: [RegExp, (fixture: LeaderFixture) => void][] = [
     [/too few followers sent FOLLOWERINFO/, () => {}],
-    [/our disk is too slow/, (rig) => void rig.hello(2)],
+    [/our disk is too slow/, (fixture) => void fixture.hello(2)],
     [
       /too few followers sent ACKEPOCH/,
-      (rig) => {
-        rig.hello(2);
-        rig.stored();
+      (fixture) => {
+        fixture.hello(2);
+        fixture.stored();
       },
     ],
     [
       /too few followers acknowledged NEWLEADER/,
-      (rig) => {
-        const link = rig.hello(2);
-        rig.stored();
-        rig.ackEpoch(link, 0, 0);
-        rig.stored();
-        rig.stored();
+      (fixture) => {
+        const link = fixture.hello(2);
+        fixture.stored();
+        fixture.ackEpoch(link, 0, 0);
+        fixture.stored();
+        fixture.stored();
       },
     ],
   ];
   for (const [wanted, step] of steps) {
-    const rig = new LeaderFixture();
-    assert.equal(rig.leader.phase, 'discovery');
-    rig.after(900);
-    step(rig);
-    rig.after(rig.leader.epoch < 0 ? 100 : 1000);
-    assert.equal(rig.leader.isOver, false);
-    rig.host.takeDeeds();
-    rig.after(1);
-    assert.match(rig.host.takeDeeds().join(), wanted);
+    const fixture = new LeaderFixture();
+    assert.equal(fixture.leader.phase, 'discovery');
+    fixture.after(900);
+    step(fixture);
+    fixture.after(fixture.leader.epoch < 0 ? 100 : 1000);
+    assert.equal(fixture.leader.isOver, false);
+    fixture.host.takeDeeds();
+    fixture.after(1);
+    assert.match(fixture.host.takeDeeds().join(), wanted);
   }
 });
 
 test('stop closes every learner, and later inputs do nothing', () => {
-  const rig = new LeaderFixture();
-  const two = rig.establish();
-  rig.leader.stop('this server is stopping');
+  const fixture = new LeaderFixture();
+  const two = fixture.establish();
+  fixture.leader.stop('this server is stopping');
   assert.equal(two.closedFor, 'this server is stopping');
-  rig.ack(two, z(1, 1));
-  rig.leader.broadcast?.onSynced(z(1, 1));
-  rig.stored();
-  rig.after(100_000);
-  assert.deepEqual(rig.host.takeDeeds(), []);
-  assert.equal(rig.connect().closedFor, 'the leader is stepping down');
+  fixture.ack(two, z(1, 1));
+  fixture.leader.broadcast?.onSynced(z(1, 1));
+  fixture.stored();
+  fixture.after(100_000);
+  assert.deepEqual(fixture.host.takeDeeds(), []);
+  assert.equal(fixture.connect().closedFor, 'the leader is stepping down');
 });
 
 test('an anonymous learner is assigned a unique sid', () => {
-  const rig = new LeaderFixture();
-  rig.establish();
-  const silent = rig.connect();
-  const link = rig.connect();
-  rig.packet(link, PacketType.OBSERVERINFO, 0, encodeLearnerInfo(-2, 0));
+  const fixture = new LeaderFixture();
+  fixture.establish();
+  const silent = fixture.connect();
+  const link = fixture.connect();
+  fixture.packet(link, PacketType.OBSERVERINFO, 0, encodeLearnerInfo(-2, 0));
   assert.deepEqual([silent.closedFor, link.closedFor], [null, null]);
   assert.deepEqual(
-    [...rig.leader.handlers.values()].map(({ sid }) => sid),
+    [...fixture.leader.handlers.values()].map(({ sid }) => sid),
     [2, -1, -2],
   );
-  const old = rig.connect();
-  rig.packet(old, PacketType.OBSERVERINFO, 0, null);
+  const old = fixture.connect();
+  fixture.packet(old, PacketType.OBSERVERINFO, 0, null);
   assert.match(String(old.closedFor), /predates ZooKeeper 3\.4/);
 });
 
 test('a leader waits for a member that accepted a later epoch, then transfers leadership', () => {
-  const rig = new LeaderFixture();
-  const two = rig.establish();
+  const fixture = new LeaderFixture();
+  const two = fixture.establish();
   const outgrown = (sid: number): void => {
-    const link = rig.hello(sid, 2);
+    const link = fixture.hello(sid, 2);
     assert.equal(link.take().length, 1, 'LEADERINFO tells it our epoch');
-    rig.leader.onLearnerClosed(link);
+    fixture.leader.onLearnerClosed(link);
   };
   // What it voted with is of an epoch that was established before.
-  rig.host.claimedEpochs.onVote(3, { ...VOTE, leader: 3, peerEpoch: 1 });
+  fixture.host.claimedEpochs.onVote(3, { ...VOTE, leader: 3, peerEpoch: 1 });
   for (let ms = 0; ms <= 1000; ms += 100) {
     outgrown(3);
     outgrown(9);
-    rig.packet(two, PacketType.PING, 0, new Uint8Array(0));
-    assert.equal(rig.leader.isOver, false);
-    rig.after(100);
+    fixture.packet(two, PacketType.PING, 0, new Uint8Array(0));
+    assert.equal(fixture.leader.isOver, false);
+    fixture.after(100);
   }
   outgrown(9);
-  assert.equal(rig.leader.isOver, false, 'a stranger never ends a reign');
-  rig.hello(3, 2);
-  rig.after(400);
-  assert.match(rig.host.takeDeeds().join(), /outgrown by 2,.*hand over to 1 /);
+  assert.equal(fixture.leader.isOver, false, 'a stranger never ends a reign');
+  fixture.hello(3, 2);
+  fixture.after(400);
+  assert.match(fixture.host.takeDeeds().join(), /outgrown by 2,.*hand over to 1 /);
 });
 
 test('a history from a later epoch is treated as foreign, and the leader keeps leading', () => {
-  const rig = new LeaderFixture();
-  const two = rig.establish();
-  rig.host.claimedEpochs.onVote(3, { ...VOTE, leader: 2, peerEpoch: 7 });
-  assert.equal(rig.host.claimedEpochOf(3), -1, 'a vote for another says nothing of oneself');
-  rig.host.claimedEpochs.onVote(3, { ...VOTE, leader: 3, peerEpoch: 5 });
+  const fixture = new LeaderFixture();
+  const two = fixture.establish();
+  fixture.host.claimedEpochs.onVote(3, { ...VOTE, leader: 2, peerEpoch: 7 });
+  assert.equal(fixture.host.claimedEpochOf(3), -1, 'a vote for another says nothing of oneself');
+  fixture.host.claimedEpochs.onVote(3, { ...VOTE, leader: 3, peerEpoch: 5 });
   for (let ms = 0; ms <= 3000; ms += 100) {
-    const link = rig.hello(3, 5);
+    const link = fixture.hello(3, 5);
     assert.match(String(link.closedFor), /its history of epoch 5 is from another ensemble/);
     assert.deepEqual(link.take(), []);
-    rig.packet(two, PacketType.PING, 0, new Uint8Array(0));
-    rig.after(100);
-    assert.equal(rig.leader.isOver, false);
+    fixture.packet(two, PacketType.PING, 0, new Uint8Array(0));
+    fixture.after(100);
+    assert.equal(fixture.leader.isOver, false);
   }
-  const empty = rig.hello(3, 0);
-  rig.ackEpoch(empty, 9, 0);
+  const empty = fixture.hello(3, 0);
+  fixture.ackEpoch(empty, 9, 0);
   assert.match(String(empty.closedFor), /its history of epoch 9 is from another ensemble/);
   // Its disk was emptied: it is a member like any other.
-  rig.host.claimedEpochs.onVote(3, { ...VOTE, leader: 3, peerEpoch: 0 });
-  assert.equal(rig.hello(3, 0).closedFor, null);
+  fixture.host.claimedEpochs.onVote(3, { ...VOTE, leader: 3, peerEpoch: 0 });
+  assert.equal(fixture.hello(3, 0).closedFor, null);
 });

@@ -15,31 +15,31 @@ const UNSENT_BYTES_MAX = 1 << 20;
 
 /** An established leader whose memory begins with 1:5; learner 3 has come with 1:2. */
 function withLearnerBehind(type: number = PacketType.FOLLOWERINFO): {
-  rig: LeaderFixture;
+  fixture: LeaderFixture;
   link: ScriptLink;
   history: ScriptHistory;
   /** Time passes, and the follower that makes a quorum answers. */
   pass: (ms: number) => void;
 } {
-  const rig = new LeaderFixture();
-  rig.host.holds([z(1, 5), z(1, 6)], 1);
-  const two = rig.establish();
+  const fixture = new LeaderFixture();
+  fixture.host.holds([z(1, 5), z(1, 6)], 1);
+  const two = fixture.establish();
   const history = new ScriptHistory();
   const asked: number[][] = [];
-  rig.host.openHistory = (afterZxid, untilZxid) => {
+  fixture.host.openHistory = (afterZxid, untilZxid) => {
     asked.push([afterZxid, untilZxid]);
     return history;
   };
-  const link = rig.join(3, z(1, 2), type);
+  const link = fixture.join(3, z(1, 2), type);
   assert.deepEqual(asked, [[z(1, 2), z(1, 5)]]);
   link.take();
   const pass = (ms: number): void => {
     for (let left = ms; left > 0; left -= 10) {
-      rig.packet(two, PacketType.PING, -1, new Uint8Array(0));
-      rig.after(Math.min(10, left));
+      fixture.packet(two, PacketType.PING, -1, new Uint8Array(0));
+      fixture.after(Math.min(10, left));
     }
   };
-  return { rig, link, history, pass };
+  return { fixture, link, history, pass };
 }
 
 function onWire(link: ScriptLink): string {
@@ -51,56 +51,56 @@ function onWire(link: ScriptLink): string {
 
 describe('a learner that needs more history than is in memory', () => {
   it('waits for the log search without delaying other learners', () => {
-    const { rig, link, history } = withLearnerBehind();
-    rig.after(1);
-    rig.propose('a');
-    rig.after(1);
+    const { fixture, link, history } = withLearnerBehind();
+    fixture.after(1);
+    fixture.propose('a');
+    fixture.after(1);
     assert.equal(onWire(link), '');
     history.state = 'found';
-    rig.after(1);
+    fixture.after(1);
     assert.equal(history.reached, z(1, 5));
     assert.equal(onWire(link), 'DIFF 1:06');
     assert.equal(link.closedFor, null);
   });
 
   it('gets the log, then memory, then new transactions, without gaps or duplicates', () => {
-    const { rig, link, history } = withLearnerBehind();
+    const { fixture, link, history } = withLearnerBehind();
     history.state = 'found';
     history.read.push(z(1, 3));
-    rig.after(1);
+    fixture.after(1);
     assert.equal(onWire(link), 'DIFF 1:06, PROPOSAL 1:03 old, COMMIT 1:03');
-    const zxid = rig.propose('new');
-    rig.leader.broadcast?.onSynced(zxid);
+    const zxid = fixture.propose('new');
+    fixture.leader.broadcast?.onSynced(zxid);
     history.read.push(z(1, 4), z(1, 5), z(1, 6));
-    rig.after(1);
+    fixture.after(1);
     const memory = 'PROPOSAL 1:05 x, COMMIT 1:05, PROPOSAL 1:06 x, COMMIT 1:06';
     assert.equal(onWire(link), `PROPOSAL 1:04 old, COMMIT 1:04, ${memory}, NEWLEADER 2:00 cfg`);
     assert.equal(history.state, 'closed');
-    rig.ack(link, rig.epochStart);
+    fixture.ack(link, fixture.epochStart);
     assert.equal(onWire(link), 'UPTODATE ffffffffffffffff, PROPOSAL 2:01 new');
   });
 
   it('gets the in-memory history from the time of the sync decision, even if evicted', () => {
-    const { rig, link, history } = withLearnerBehind();
+    const { fixture, link, history } = withLearnerBehind();
     history.state = 'found';
-    rig.after(1);
-    rig.host.committedLog.clear();
+    fixture.after(1);
+    fixture.host.committedLog.clear();
     history.read.push(z(1, 3), z(1, 4), z(1, 5));
-    rig.after(1);
+    fixture.after(1);
     const found = onWire(link);
     assert.match(found, /PROPOSAL 1:06 x, COMMIT 1:06, NEWLEADER/);
   });
 
   it('causes no more log reads than the network can send', () => {
-    const { rig, link, history } = withLearnerBehind();
+    const { fixture, link, history } = withLearnerBehind();
     link.unsentBytes = UNSENT_BYTES_MAX;
     history.state = 'found';
     history.read.push(z(1, 3), z(1, 4), z(1, 5));
-    rig.after(1);
+    fixture.after(1);
     assert.equal(onWire(link), 'DIFF 1:06');
     assert.equal(history.read.length, 3);
     link.unsentBytes = 0;
-    rig.after(1);
+    fixture.after(1);
     assert.equal(history.read.length, 0);
   });
 
@@ -123,7 +123,7 @@ describe('a learner that needs more history than is in memory', () => {
 
   it('gets a snapshot if the log lacks its zxid or cannot be read', () => {
     for (const why of ['absent', 'failed', 'not synced', 'closed']) {
-      const { rig, link, history } = withLearnerBehind();
+      const { fixture, link, history } = withLearnerBehind();
       if (why === 'failed') history.fail('Cannot read on in "log.1": it is rotten');
       else if (why === 'absent' || why === 'closed') history.state = why;
       else {
@@ -131,11 +131,11 @@ describe('a learner that needs more history than is in memory', () => {
         history.syncedZxid = z(1, 4);
       }
       link.rawBytes = 18;
-      rig.after(1);
+      fixture.after(1);
       assert.match(onWire(link), /^SNAP 2:00, body/, why);
       assert.equal(history.state, 'closed', why);
       assert.equal(link.closedFor, null, why);
-      const warnings = rig.host.warnings.filter((line) => line.includes('rotten'));
+      const warnings = fixture.host.warnings.filter((line) => line.includes('rotten'));
       assert.equal(warnings.length, why === 'failed' ? 1 : 0);
     }
   });
@@ -158,41 +158,41 @@ describe('a learner that needs more history than is in memory', () => {
       [(history) => history.read.push(z(1, 6)), 'but not the oldest zxid in memory, 0x100000005'],
     ];
     for (const [strike, wanted] of rows) {
-      const { rig, link, history } = withLearnerBehind();
+      const { fixture, link, history } = withLearnerBehind();
       history.state = 'found';
       history.read.push(z(1, 3));
-      rig.after(1);
+      fixture.after(1);
       onWire(link);
       strike(history);
-      rig.after(1);
+      fixture.after(1);
       assert.ok(link.closedFor?.endsWith(wanted), `${link.closedFor}`);
       assert.equal(onWire(link), '');
       assert.equal(history.state, 'closed');
-      assert.equal(rig.leader.established, true);
+      assert.equal(fixture.leader.established, true);
     }
   });
 
   it('is not waited for once it has disconnected', () => {
-    const { rig, link, history } = withLearnerBehind();
-    rig.leader.onLearnerClosed(link);
+    const { fixture, link, history } = withLearnerBehind();
+    fixture.leader.onLearnerClosed(link);
     assert.equal(history.state, 'closed');
-    rig.after(1);
+    fixture.after(1);
     assert.equal(onWire(link), '');
   });
 
   it('may not acknowledge before the whole history is sent', () => {
-    const { rig, link, history } = withLearnerBehind();
+    const { fixture, link, history } = withLearnerBehind();
     history.state = 'found';
-    rig.after(1);
-    rig.ack(link, rig.epochStart);
+    fixture.after(1);
+    fixture.ack(link, fixture.epochStart);
     assert.equal(link.closedFor, 'it acknowledged a history that has not been sent yet');
   });
 
   it('is served the same way if it is an observer', () => {
-    const { rig, link, history } = withLearnerBehind(PacketType.OBSERVERINFO);
+    const { fixture, link, history } = withLearnerBehind(PacketType.OBSERVERINFO);
     history.state = 'found';
     history.read.push(z(1, 3), z(1, 4), z(1, 5));
-    rig.after(1);
+    fixture.after(1);
     assert.match(onWire(link), /^DIFF 1:06, PROPOSAL 1:03 old.*COMMIT 1:06, NEWLEADER 2:00 cfg/);
   });
 });

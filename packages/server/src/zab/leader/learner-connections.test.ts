@@ -5,11 +5,11 @@ import test from 'node:test';
 import { LeaderFixture } from './leader-fixture.test-kit.ts';
 
 test('silent connections are limited by closing the oldest', () => {
-  const rig = new LeaderFixture();
-  const follower = rig.hello(2);
-  const silent = Array.from({ length: 64 }, () => rig.connect());
+  const fixture = new LeaderFixture();
+  const follower = fixture.hello(2);
+  const silent = Array.from({ length: 64 }, () => fixture.connect());
   assert.ok(silent.every(({ closedFor }) => closedFor === null));
-  rig.connect();
+  fixture.connect();
   assert.equal(silent[0]?.closedFor, 'too many connections have sent nothing');
   assert.deepEqual([silent[1]?.closedFor, follower.closedFor], [null, null]);
 });

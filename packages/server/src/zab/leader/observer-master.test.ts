@@ -27,7 +27,7 @@ class ScriptFollower extends ScriptLeaderHost implements ObserverMasterHost {
 }
 
 /** A follower at 2:3, whose ring begins at 1:4. */
-class MasterRig {
+class MasterFixture {
   readonly host = new ScriptFollower();
   readonly master: ObserverMaster;
 
@@ -85,12 +85,12 @@ const idle = (lines: string[]): string[] => lines.filter((line) => !line.startsW
 
 describe('an observer that connects to a follower', () => {
   it('receives the epoch, its missing history and NEWLEADER, and UPTODATE after its ACK', () => {
-    const rig = new MasterRig();
-    const link = rig.hello(1);
+    const fixture = new MasterFixture();
+    const link = fixture.hello(1);
     assert.deepEqual(link.take(), [
       'LEADERINFO 200000000 000100005a414252000000070000000000000000',
     ]);
-    rig.ackEpoch(link, START + 1);
+    fixture.ackEpoch(link, START + 1);
     assert.deepEqual(link.take(), [
       'DIFF 200000003 x',
       'PROPOSAL 200000002 x',
@@ -99,30 +99,30 @@ describe('an observer that connects to a follower', () => {
       'COMMIT 200000003',
       'NEWLEADER 200000000 cfg',
     ]);
-    assert.equal(rig.master.syncedCount, 0);
-    rig.packet(link, PacketType.ACK, START);
+    assert.equal(fixture.master.syncedCount, 0);
+    fixture.packet(link, PacketType.ACK, START);
     assert.deepEqual(link.take(), ['UPTODATE ffffffffffffffff']);
-    assert.equal(rig.master.syncedCount, 1);
+    assert.equal(fixture.master.syncedCount, 1);
   });
 
   it('is not told that its master is a Zabra server if the leader is an Apache server', () => {
-    const rig = new MasterRig();
-    rig.host.leaderVersion = 0;
-    assert.deepEqual(rig.hello().take(), ['LEADERINFO 200000000 00010000']);
+    const fixture = new MasterFixture();
+    fixture.host.leaderVersion = 0;
+    assert.deepEqual(fixture.hello().take(), ['LEADERINFO 200000000 00010000']);
   });
 
   it('gets older history from the log files, and INFORM for new transactions', () => {
-    const rig = new MasterRig();
+    const fixture = new MasterFixture();
     const history = new ScriptHistory();
-    rig.host.openHistory = () => history;
-    const link = rig.hello();
+    fixture.host.openHistory = () => history;
+    const link = fixture.hello();
     link.take();
-    rig.ackEpoch(link, makeZxid(1, 1));
-    rig.commit(START + 4);
+    fixture.ackEpoch(link, makeZxid(1, 1));
+    fixture.commit(START + 4);
     assert.deepEqual(link.take(), []);
     history.state = 'found';
     history.read.push(makeZxid(1, 2), makeZxid(1, 3), makeZxid(1, 4));
-    rig.after(1);
+    fixture.after(1);
     const found = idle(link.take());
     assert.deepEqual(found.slice(0, 3), [
       'DIFF 200000004',
@@ -135,28 +135,28 @@ describe('an observer that connects to a follower', () => {
       'NEWLEADER 200000000 cfg',
     ]);
     assert.equal(found.length, 2 * 8 + 2);
-    rig.commit(START + 5);
-    rig.packet(link, PacketType.ACK, START);
+    fixture.commit(START + 5);
+    fixture.packet(link, PacketType.ACK, START);
     assert.deepEqual(idle(link.take()), ['UPTODATE ffffffffffffffff', 'INFORM 200000005 x']);
   });
 
   it('gets a snapshot if the history that it lacks is not available', () => {
-    const rig = new MasterRig();
-    const link = rig.hello();
-    rig.ackEpoch(link, makeZxid(1, 1));
+    const fixture = new MasterFixture();
+    const link = fixture.hello();
+    fixture.ackEpoch(link, makeZxid(1, 1));
     link.rawBytes = 'snap'.length + 4 + 'BenWasHere'.length;
     const [, snap, , newLeader] = link.take();
     assert.deepEqual([snap, newLeader], ['SNAP 200000003', 'NEWLEADER 200000000 cfg']);
   });
 
   it('rejoins with a DIFF from transactions retained beyond the ring buffer', () => {
-    const rig = new MasterRig();
+    const fixture = new MasterFixture();
     for (let counter = 4; counter <= 20; counter++)
-      rig.master.onCommitted(txn(START + counter), -1);
-    rig.host.committedLog.clear();
-    rig.host.lastProcessedZxid = START + 20;
-    const link = rig.hello();
-    rig.ackEpoch(link, START + 18);
+      fixture.master.onCommitted(txn(START + counter), -1);
+    fixture.host.committedLog.clear();
+    fixture.host.lastProcessedZxid = START + 20;
+    const link = fixture.hello();
+    fixture.ackEpoch(link, START + 18);
     assert.deepEqual(link.take().slice(1, 4), [
       'DIFF 200000014 x',
       'PROPOSAL 200000013 x',
@@ -165,33 +165,33 @@ describe('an observer that connects to a follower', () => {
   });
 
   it('that is ahead in this epoch waits until the follower catches up', () => {
-    const rig = new MasterRig();
-    const link = rig.hello();
-    rig.ackEpoch(link, START + 5);
+    const fixture = new MasterFixture();
+    const link = fixture.hello();
+    fixture.ackEpoch(link, START + 5);
     assert.equal(link.take().length, 1);
-    rig.commit(START + 4);
+    fixture.commit(START + 4);
     assert.deepEqual(link.take(), []);
-    rig.commit(START + 5);
+    fixture.commit(START + 5);
     assert.deepEqual(link.take(), ['DIFF 200000005 x', 'NEWLEADER 200000000 cfg']);
   });
 
   it('that is ahead for too long is disconnected', () => {
-    const rig = new MasterRig();
-    const link = rig.hello();
-    rig.ackEpoch(link, START + 5);
-    rig.after(1000);
+    const fixture = new MasterFixture();
+    const link = fixture.hello();
+    fixture.ackEpoch(link, START + 5);
+    fixture.after(1000);
     assert.equal(link.closedFor, null);
-    rig.after(1);
+    fixture.after(1);
     assert.equal(link.closedFor, 'it is ahead of us');
   });
 
   it('is refused if it is not an observer, has another leader, or sends out of order', () => {
-    const rig = new MasterRig();
-    const early = rig.hello();
-    rig.packet(early, PacketType.PING, 0);
-    const beyond = rig.hello();
-    rig.ackEpoch(beyond, makeZxid(3, 1));
-    const links = [rig.hello(2, PacketType.FOLLOWERINFO), rig.hello(3), early, beyond];
+    const fixture = new MasterFixture();
+    const early = fixture.hello();
+    fixture.packet(early, PacketType.PING, 0);
+    const beyond = fixture.hello();
+    fixture.ackEpoch(beyond, makeZxid(3, 1));
+    const links = [fixture.hello(2, PacketType.FOLLOWERINFO), fixture.hello(3), early, beyond];
     assert.deepEqual(
       links.map(({ closedFor }) => closedFor),
       [
@@ -206,10 +206,10 @@ describe('an observer that connects to a follower', () => {
 
 describe('a synchronized observer', () => {
   it('receives commits by INFORM, and the new leader with a reconfiguration', () => {
-    const rig = new MasterRig();
-    const link = rig.join();
-    rig.commit(START + 4);
-    rig.commit(START + 5, 3);
+    const fixture = new MasterFixture();
+    const link = fixture.join();
+    fixture.commit(START + 4);
+    fixture.commit(START + 5, 3);
     assert.deepEqual(idle(link.take()), [
       'INFORM 200000004 x',
       'INFORMANDACTIVATE 200000005 000000000000000378',
@@ -217,37 +217,37 @@ describe('a synchronized observer', () => {
   });
 
   it('that is still being synchronized receives commits after UPTODATE', () => {
-    const rig = new MasterRig();
-    const link = rig.hello();
-    rig.ackEpoch(link, START + 3);
-    rig.commit(START + 4);
+    const fixture = new MasterFixture();
+    const link = fixture.hello();
+    fixture.ackEpoch(link, START + 3);
+    fixture.commit(START + 4);
     link.take();
-    rig.packet(link, PacketType.ACK, START);
+    fixture.packet(link, PacketType.ACK, START);
     assert.deepEqual(link.take(), ['UPTODATE ffffffffffffffff', 'INFORM 200000004 x']);
   });
 
   it('gets a PING every half tick, and is closed when it is silent', () => {
-    const rig = new MasterRig();
-    const link = rig.join();
-    for (let count = 0; count < 4; count++) rig.after(50);
+    const fixture = new MasterFixture();
+    const link = fixture.join();
+    for (let count = 0; count < 4; count++) fixture.after(50);
     // Without fast failure detection, and with how long it has been silent.
     const pings = ['32', '64', '96', 'c8'].map((ms) => `PING 200000003 ffffffff000000${ms}`);
     assert.deepEqual(link.take(), pings);
-    rig.after(301);
+    fixture.after(301);
     assert.equal(link.closedFor, 'it was silent for 501 ms (syncLimit)');
   });
 
   it('has its touches, requests and revalidations forwarded, and its syncs answered', () => {
-    const rig = new MasterRig();
-    const link = rig.join();
-    rig.host.takeDeeds();
+    const fixture = new MasterFixture();
+    const link = fixture.join();
+    fixture.host.takeDeeds();
     const data = (write: (w: JuteWriter) => void): Uint8Array => {
       const w = new JuteWriter();
       w.long(0, 1);
       write(w);
       return w.toBytes();
     };
-    rig.packet(
+    fixture.packet(
       link,
       PacketType.PING,
       0,
@@ -259,41 +259,41 @@ describe('a synchronized observer', () => {
         w.int(opcode);
         w.raw(new Uint8Array([0x61]), 0, 1);
       });
-    rig.packet(link, PacketType.REQUEST, -1, request(OpCode.create));
-    rig.packet(
+    fixture.packet(link, PacketType.REQUEST, -1, request(OpCode.create));
+    fixture.packet(
       link,
       PacketType.REVALIDATE,
       -1,
       data((w) => w.int(4000)),
     );
-    rig.packet(link, PacketType.REQUEST, -1, request(OpCode.sync));
-    assert.deepEqual(rig.host.takeDeeds(), [
+    fixture.packet(link, PacketType.REQUEST, -1, request(OpCode.sync));
+    assert.deepEqual(fixture.host.takeDeeds(), [
       'touch 0.1 4000',
       'request of 4: 0.1 7 1 a ',
       'revalidate of 4: 0.1',
     ]);
     assert.deepEqual(link.take(), ['REVALIDATE ffffffffffffffff 000000000000000101']);
-    for (const answer of rig.host.syncs) answer();
+    for (const answer of fixture.host.syncs) answer();
     assert.deepEqual(link.take(), ['SYNC 0']);
   });
 
   it('may acknowledge UPTODATE, but not a transaction', () => {
-    const rig = new MasterRig();
-    const link = rig.join();
-    rig.packet(link, PacketType.ACK, START);
+    const fixture = new MasterFixture();
+    const link = fixture.join();
+    fixture.packet(link, PacketType.ACK, START);
     assert.equal(link.closedFor, null);
-    rig.packet(link, PacketType.ACK, START + 3);
+    fixture.packet(link, PacketType.ACK, START + 3);
     assert.equal(link.closedFor, 'it sent an unexpected ACK of 0x200000003');
   });
 
   it('learns the next leader after the last commit, if it can report its kept sessions', () => {
-    const rig = new MasterRig();
-    const links = [rig.join(), rig.join(START + 3, 5, Since.HAND_OVER)];
-    const joining = rig.hello(EPOCH, PacketType.OBSERVERINFO, 9);
+    const fixture = new MasterFixture();
+    const links = [fixture.join(), fixture.join(START + 3, 5, Since.HAND_OVER)];
+    const joining = fixture.hello(EPOCH, PacketType.OBSERVERINFO, 9);
     joining.take();
-    rig.commit(START + 4);
-    rig.master.handOver(3, START + 4);
-    rig.master.stop('over');
+    fixture.commit(START + 4);
+    fixture.master.handOver(3, START + 4);
+    fixture.master.stop('over');
     const heard = [...links, joining].map((link) => idle(link.take()));
     const last = 'INFORM 200000004 x';
     const handOver = `${OwnPacket.HAND_OVER} 200000004 0000000000000003`;
@@ -301,14 +301,14 @@ describe('a synchronized observer', () => {
   });
 
   it('closes its old connection by reconnecting, and is closed when the role ends', () => {
-    const rig = new MasterRig();
-    const [first, second] = [rig.join(), rig.join()];
+    const fixture = new MasterFixture();
+    const [first, second] = [fixture.join(), fixture.join()];
     assert.equal(first.closedFor, 'it reconnected');
-    const third = rig.hello(EPOCH, PacketType.OBSERVERINFO, 5);
-    rig.master.stop('over');
+    const third = fixture.hello(EPOCH, PacketType.OBSERVERINFO, 5);
+    fixture.master.stop('over');
     assert.deepEqual([second.finishedFor, third.closedFor], ['over', 'over']);
     const late = new ScriptLink();
-    rig.master.onLearnerConnected(late);
+    fixture.master.onLearnerConnected(late);
     assert.notEqual(late.closedFor, null);
   });
 });

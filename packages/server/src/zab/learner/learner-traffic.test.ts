@@ -12,8 +12,8 @@ import { LearnerFixture } from './learner-fixture.test-kit.ts';
 const z = makeZxid;
 const { PROPOSAL, COMMIT, INFORM, NEWLEADER, UPTODATE, DIFF, SNAP } = PacketType;
 
-function left(rig: LearnerFixture): string {
-  return rig.host.deeds.filter((deed) => deed.startsWith('leave')).join();
+function left(fixture: LearnerFixture): string {
+  return fixture.host.deeds.filter((deed) => deed.startsWith('leave')).join();
 }
 
 type Packet = readonly [type: number, zxid: number, data?: string];
@@ -129,67 +129,67 @@ const misplaced: readonly Misplaced[] = [
 
 test('unexpected packets end the role', () => {
   for (const { name, from, packets, wanted } of misplaced) {
-    const rig = new LearnerFixture();
-    rig[from]();
-    for (const [type, zxid, data] of packets) rig.hear(type, zxid, data ?? null);
-    assert.match(left(rig), wanted, name);
-    assert.notEqual(rig.link.closedFor, null, name);
-    assert.equal(rig.learner.phase, 'over');
+    const fixture = new LearnerFixture();
+    fixture[from]();
+    for (const [type, zxid, data] of packets) fixture.hear(type, zxid, data ?? null);
+    assert.match(left(fixture), wanted, name);
+    assert.notEqual(fixture.link.closedFor, null, name);
+    assert.equal(fixture.learner.phase, 'over');
   }
 });
 
 test('the role ends when the connection closes', () => {
-  const rig = new LearnerFixture();
-  rig.serve();
-  rig.learner.onLinkClosed(rig.link, 'reset');
-  assert.match(left(rig), /leader closed: reset/);
+  const fixture = new LearnerFixture();
+  fixture.serve();
+  fixture.learner.onLinkClosed(fixture.link, 'reset');
+  assert.match(left(fixture), /leader closed: reset/);
 });
 
 test('each proposal gets one ACK, in order, once it is on disk', () => {
-  const rig = new LearnerFixture();
-  rig.serve();
-  for (let counter = 1; counter <= 5; counter++) rig.hear(PROPOSAL, z(2, counter), 'x');
-  rig.learner.onSynced(z(2, 3));
-  rig.learner.onSynced(z(2, 3));
-  rig.hear(COMMIT, z(2, 1));
-  assert.deepEqual(rig.link.take(), ['ACK 200000001', 'ACK 200000002', 'ACK 200000003']);
-  rig.learner.onSynced(z(2, 5));
-  assert.deepEqual(rig.link.take(), ['ACK 200000004', 'ACK 200000005']);
+  const fixture = new LearnerFixture();
+  fixture.serve();
+  for (let counter = 1; counter <= 5; counter++) fixture.hear(PROPOSAL, z(2, counter), 'x');
+  fixture.learner.onSynced(z(2, 3));
+  fixture.learner.onSynced(z(2, 3));
+  fixture.hear(COMMIT, z(2, 1));
+  assert.deepEqual(fixture.link.take(), ['ACK 200000001', 'ACK 200000002', 'ACK 200000003']);
+  fixture.learner.onSynced(z(2, 5));
+  assert.deepEqual(fixture.link.take(), ['ACK 200000004', 'ACK 200000005']);
 });
 
 test('PINGs keep the connection alive and carry the touch table', () => {
-  const rig = new LearnerFixture();
-  rig.synchronise();
-  rig.link.take();
-  rig.hear(PacketType.PING, z(2, 0));
-  assert.deepEqual(rig.link.take(), ['PING 200000000 '], 'empty, and not null');
-  rig.host.touches = Uint8Array.of(0, 0, 0, 1, 0, 0, 0, 2, 0, 0, 16, 0);
-  rig.hear(UPTODATE, -1);
-  rig.hear(PacketType.PING, z(2, 7));
-  assert.deepEqual(rig.link.take(), ['PING 200000007 000000010000000200001000']);
+  const fixture = new LearnerFixture();
+  fixture.synchronise();
+  fixture.link.take();
+  fixture.hear(PacketType.PING, z(2, 0));
+  assert.deepEqual(fixture.link.take(), ['PING 200000000 '], 'empty, and not null');
+  fixture.host.touches = Uint8Array.of(0, 0, 0, 1, 0, 0, 0, 2, 0, 0, 16, 0);
+  fixture.hear(UPTODATE, -1);
+  fixture.hear(PacketType.PING, z(2, 7));
+  assert.deepEqual(fixture.link.take(), ['PING 200000007 000000010000000200001000']);
 });
 
 test('requests reach the leader intact, and answers are routed back', () => {
-  const rig = new LearnerFixture();
-  rig.serve();
+  const fixture = new LearnerFixture();
+  fixture.serve();
   const body = txn(1, 'body').buffer;
   const auth = [{ scheme: 'ip', id: 'a' }];
   const session = { sessionHi: 5, sessionLo: 6, buffer: body, start: 0, end: 0, identities: [] };
   const create = { ...session, cxid: 7, opcode: OpCode.create, start: 1, end: 3, identities: auth };
-  rig.learner.forward(create);
-  rig.learner.forward({ ...session, cxid: 8, opcode: OpCode.sync });
-  rig.learner.forward({ ...session, cxid: 9, opcode: OpCode.sync });
-  rig.learner.revalidate(5, 6, 4000);
-  assert.deepEqual(rig.link.take(), [
+  fixture.learner.forward(create);
+  fixture.learner.forward({ ...session, cxid: 8, opcode: OpCode.sync });
+  fixture.learner.forward({ ...session, cxid: 9, opcode: OpCode.sync });
+  fixture.learner.revalidate(5, 6, 4000);
+  assert.deepEqual(fixture.link.take(), [
     'REQUEST ffffffffffffffff 000000050000000600000007000000016f64',
     'REQUEST ffffffffffffffff 00000005000000060000000800000009',
     'REQUEST ffffffffffffffff 00000005000000060000000900000009',
     'REVALIDATE ffffffffffffffff 000000050000000600000fa0',
   ]);
-  rig.hear(PacketType.SYNC, 0);
-  rig.hear(PacketType.SYNC, 0);
-  rig.hear(PacketType.REVALIDATE, -1, Uint8Array.of(0, 0, 0, 5, 0, 0, 0, 6, 1));
-  assert.deepEqual(rig.host.takeDeeds(), [
+  fixture.hear(PacketType.SYNC, 0);
+  fixture.hear(PacketType.SYNC, 0);
+  fixture.hear(PacketType.REVALIDATE, -1, Uint8Array.of(0, 0, 0, 5, 0, 0, 0, 6, 1));
+  assert.deepEqual(fixture.host.takeDeeds(), [
     'sync answered',
     'sync answered',
     'revalidated 5.6 true',
@@ -197,43 +197,43 @@ test('requests reach the leader intact, and answers are routed back', () => {
 });
 
 test('an observer logs committed transactions, and acknowledges only NEWLEADER', () => {
-  const rig = new LearnerFixture();
-  rig.host.isObserver = true;
-  rig.discover();
-  assert.match(rig.link.take()[0] as string, /^OBSERVERINFO/);
-  rig.hear(DIFF, z(1, 1));
-  rig.hear(PROPOSAL, z(1, 1), 'x');
-  rig.hear(COMMIT, z(1, 1));
-  rig.newLeader();
-  rig.hear(UPTODATE, -1);
-  rig.host.takeDeeds();
-  rig.hear(INFORM, z(2, 1), 'x');
-  rig.hear(PROPOSAL, z(2, 5), 'x');
-  rig.hear(COMMIT, z(2, 5));
-  rig.hear(INFORM, z(2, 1), 'x');
-  rig.learner.onSynced(z(2, 1));
-  assert.deepEqual(rig.host.takeDeeds(), ['commit 200000001']);
-  assert.deepEqual(rig.link.take(), ['ACK 200000000']);
-  rig.hear(INFORM, z(2, 3), 'x');
-  assert.match(left(rig), /INFORM of 200000003 does not follow 200000001/);
+  const fixture = new LearnerFixture();
+  fixture.host.isObserver = true;
+  fixture.discover();
+  assert.match(fixture.link.take()[0] as string, /^OBSERVERINFO/);
+  fixture.hear(DIFF, z(1, 1));
+  fixture.hear(PROPOSAL, z(1, 1), 'x');
+  fixture.hear(COMMIT, z(1, 1));
+  fixture.newLeader();
+  fixture.hear(UPTODATE, -1);
+  fixture.host.takeDeeds();
+  fixture.hear(INFORM, z(2, 1), 'x');
+  fixture.hear(PROPOSAL, z(2, 5), 'x');
+  fixture.hear(COMMIT, z(2, 5));
+  fixture.hear(INFORM, z(2, 1), 'x');
+  fixture.learner.onSynced(z(2, 1));
+  assert.deepEqual(fixture.host.takeDeeds(), ['commit 200000001']);
+  assert.deepEqual(fixture.link.take(), ['ACK 200000000']);
+  fixture.hear(INFORM, z(2, 3), 'x');
+  assert.match(left(fixture), /INFORM of 200000003 does not follow 200000001/);
 });
 
 test('an activated configuration is applied and reported with the designated leader', () => {
-  const rig = new LearnerFixture();
-  rig.serve();
-  rig.hear(PROPOSAL, z(2, 1), 'x');
+  const fixture = new LearnerFixture();
+  fixture.serve();
+  fixture.hear(PROPOSAL, z(2, 1), 'x');
   const w = new JuteWriter();
   w.zxid(2);
-  rig.hear(PacketType.COMMITANDACTIVATE, z(2, 1), w.toBytes());
-  assert.deepEqual(rig.host.takeDeeds(), ['commit 200000001', 'activate 200000001 2']);
+  fixture.hear(PacketType.COMMITANDACTIVATE, z(2, 1), w.toBytes());
+  assert.deepEqual(fixture.host.takeDeeds(), ['commit 200000001', 'activate 200000001 2']);
   w.raw(txn(0, 'x').buffer, 0, 1);
-  rig.hear(PacketType.INFORMANDACTIVATE, z(2, 2), w.toBytes());
-  assert.deepEqual(rig.host.takeDeeds(), ['commit 200000002', 'activate 200000002 2']);
+  fixture.hear(PacketType.INFORMANDACTIVATE, z(2, 2), w.toBytes());
+  assert.deepEqual(fixture.host.takeDeeds(), ['commit 200000002', 'activate 200000002 2']);
 });
 
 test('unknown packets are ignored', () => {
-  const rig = new LearnerFixture();
-  rig.serve();
-  rig.hear(99, 0);
-  assert.equal(left(rig), '');
+  const fixture = new LearnerFixture();
+  fixture.serve();
+  fixture.hear(99, 0);
+  assert.equal(left(fixture), '');
 });

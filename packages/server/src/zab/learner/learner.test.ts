@@ -10,59 +10,59 @@ import { LearnerFixture } from './learner-fixture.test-kit.ts';
 const z = makeZxid;
 const { PROPOSAL, COMMIT, NEWLEADER, UPTODATE, DIFF, TRUNC, SNAP } = PacketType;
 
-function left(rig: LearnerFixture): string {
-  return rig.host.deeds.filter((deed) => deed.startsWith('leave')).join();
+function left(fixture: LearnerFixture): string {
+  return fixture.host.deeds.filter((deed) => deed.startsWith('leave')).join();
 }
 
 test('a fresh follower sends each message only after its state is on disk', () => {
-  const rig = new LearnerFixture();
-  rig.connect();
-  const { host, learner } = rig;
+  const fixture = new LearnerFixture();
+  fixture.connect();
+  const { host, learner } = fixture;
   assert.equal(learner.phase, 'discovery');
   const declared = '0000000000000001000100000000000000000000';
-  assert.deepEqual(rig.link.take(), [`FOLLOWERINFO 0 ${declared}5a41425200000007`]);
-  rig.hear(PacketType.LEADERINFO, z(1, 0), Uint8Array.of(0, 1, 0, 0));
+  assert.deepEqual(fixture.link.take(), [`FOLLOWERINFO 0 ${declared}5a41425200000007`]);
+  fixture.hear(PacketType.LEADERINFO, z(1, 0), Uint8Array.of(0, 1, 0, 0));
   assert.deepEqual(host.storage.takeAsked(), ['acceptedEpoch 1']);
-  assert.deepEqual(rig.link.take(), [], 'ACKEPOCH waits for acceptedEpoch');
-  rig.stored();
-  assert.deepEqual(rig.link.take(), ['ACKEPOCH 0 00000000']);
+  assert.deepEqual(fixture.link.take(), [], 'ACKEPOCH waits for acceptedEpoch');
+  fixture.stored();
+  assert.deepEqual(fixture.link.take(), ['ACKEPOCH 0 00000000']);
   assert.equal(learner.phase, 'synchronization');
-  rig.hear(DIFF, z(1, 2));
+  fixture.hear(DIFF, z(1, 2));
   assert.equal(learner.syncKind, 'DIFF');
   for (const counter of [1, 2]) {
-    rig.hear(PROPOSAL, z(1, counter), 'x');
-    rig.hear(COMMIT, z(1, counter));
+    fixture.hear(PROPOSAL, z(1, counter), 'x');
+    fixture.hear(COMMIT, z(1, counter));
   }
-  rig.hear(PROPOSAL, z(1, 3), 'x');
+  fixture.hear(PROPOSAL, z(1, 3), 'x');
   assert.deepEqual(host.takeDeeds(), ['commit 100000001', 'commit 100000002']);
   assert.deepEqual(host.storage.takeAsked(), ['append 100000001', 'append 100000002']);
-  rig.hear(NEWLEADER, z(1, 0), 'cfg');
-  assert.equal(rig.link.isPaused, true);
+  fixture.hear(NEWLEADER, z(1, 0), 'cfg');
+  assert.equal(fixture.link.isPaused, true);
   assert.deepEqual(host.takeDeeds(), ['ensemble cfg']);
   assert.deepEqual(host.storage.takeAsked(), ['sync'], 'the history before the epoch');
-  rig.stored();
+  fixture.stored();
   assert.deepEqual(host.storage.takeAsked(), ['currentEpoch 1'], 'the epoch before the word');
-  assert.deepEqual(rig.link.take(), []);
-  rig.stored();
-  assert.deepEqual(rig.link.take(), ['ACK 100000000']);
-  assert.equal(rig.link.isPaused, false);
+  assert.deepEqual(fixture.link.take(), []);
+  fixture.stored();
+  assert.deepEqual(fixture.link.take(), ['ACK 100000000']);
+  assert.equal(fixture.link.isPaused, false);
   assert.deepEqual(host.storage.takeAsked(), ['append 100000003'], 'what was outstanding');
-  rig.hear(UPTODATE, -1);
+  fixture.hear(UPTODATE, -1);
   assert.deepEqual(host.takeDeeds(), ['serving 1']);
   learner.onSynced(z(1, 3));
-  assert.deepEqual(rig.link.take(), ['ACK 100000003']);
-  rig.hear(COMMIT, z(1, 3));
+  assert.deepEqual(fixture.link.take(), ['ACK 100000003']);
+  fixture.hear(COMMIT, z(1, 3));
   assert.deepEqual(host.takeDeeds(), ['commit 100000003']);
   assert.equal(host.committedLog.length, 3);
   assert.equal(learner.phase, 'broadcast');
 });
 
 test('an already accepted epoch is answered with -1, and a lower one ends the role', () => {
-  const rig = new LearnerFixture();
-  rig.host.holds([z(1, 1)], 5);
-  rig.discover(5);
-  assert.deepEqual(rig.link.take().slice(1), ['ACKEPOCH 100000001 ffffffff']);
-  assert.deepEqual(rig.host.storage.takeAsked(), []);
+  const fixture = new LearnerFixture();
+  fixture.host.holds([z(1, 1)], 5);
+  fixture.discover(5);
+  assert.deepEqual(fixture.link.take().slice(1), ['ACKEPOCH 100000001 ffffffff']);
+  assert.deepEqual(fixture.host.storage.takeAsked(), []);
   const low = new LearnerFixture();
   low.host.holds([z(1, 1)], 5);
   low.discover(4);
@@ -71,41 +71,42 @@ test('an already accepted epoch is answered with -1, and a lower one ends the ro
 });
 
 test('the leader is dialled 25 times, 20 ms apart, at all its addresses', () => {
-  const rig = new LearnerFixture();
-  rig.addresses.push({ host: 'other', port: 2889 });
-  void rig.learner;
+  const fixture = new LearnerFixture();
+  fixture.addresses.push({ host: 'other', port: 2889 });
+  void fixture.learner;
   for (let attempt = 1; attempt <= 25; attempt++) {
-    assert.equal(rig.host.dials.length, 2 * attempt);
-    for (const { link } of rig.host.dials.slice(-2)) rig.learner.onLinkClosed(link, 'refused');
-    rig.after(19);
-    assert.equal(rig.host.dials.length, 2 * attempt);
-    if (attempt < 25) rig.after(1);
+    assert.equal(fixture.host.dials.length, 2 * attempt);
+    for (const { link } of fixture.host.dials.slice(-2))
+      fixture.learner.onLinkClosed(link, 'refused');
+    fixture.after(19);
+    assert.equal(fixture.host.dials.length, 2 * attempt);
+    if (attempt < 25) fixture.after(1);
   }
-  assert.match(left(rig), /no connection in 25 tries: refused/);
+  assert.match(left(fixture), /no connection in 25 tries: refused/);
 });
 
 test('the first address that answers is kept, and the other connections are closed', () => {
-  const rig = new LearnerFixture();
-  rig.addresses.push({ host: 'other', port: 2889 });
-  void rig.learner;
-  const [first, second] = rig.host.dials.map(({ link }) => link);
+  const fixture = new LearnerFixture();
+  fixture.addresses.push({ host: 'other', port: 2889 });
+  void fixture.learner;
+  const [first, second] = fixture.host.dials.map(({ link }) => link);
   if (first === undefined || second === undefined) throw new Error('two dials');
-  rig.learner.onDialed(second);
+  fixture.learner.onDialed(second);
   assert.equal(first.closedFor, 'another address answered first');
-  rig.learner.onDialed(first);
-  rig.learner.onLinkClosed(first, 'closed');
-  assert.equal(rig.learner.phase, 'discovery');
+  fixture.learner.onDialed(first);
+  fixture.learner.onLinkClosed(first, 'closed');
+  assert.equal(fixture.learner.phase, 'discovery');
   assert.equal(second.take().length, 1);
 });
 
 test('connecting takes initLimit at most, and needs an address', () => {
-  const rig = new LearnerFixture();
-  void rig.learner;
-  rig.after(1000);
-  assert.equal(left(rig), '');
-  rig.after(1);
-  assert.match(left(rig), /within 10 ticks/);
-  assert.equal(rig.link.closedFor, 'no connection within 10 ticks');
+  const fixture = new LearnerFixture();
+  void fixture.learner;
+  fixture.after(1000);
+  assert.equal(left(fixture), '');
+  fixture.after(1);
+  assert.match(left(fixture), /within 10 ticks/);
+  assert.equal(fixture.link.closedFor, 'no connection within 10 ticks');
   const nowhere = new LearnerFixture();
   nowhere.addresses.pop();
   nowhere.after(1);
@@ -113,29 +114,29 @@ test('connecting takes initLimit at most, and needs an address', () => {
 });
 
 test('TRUNC waits for the truncation, and continues from the new end of the history', () => {
-  const rig = new LearnerFixture();
-  rig.host.holds([z(1, 1), z(1, 2), z(1, 3)], 1);
-  rig.discover();
-  rig.hear(TRUNC, z(1, 2));
-  assert.equal(rig.link.isPaused, true);
-  assert.deepEqual(rig.host.takeDeeds(), ['truncate 100000002']);
-  rig.host.storage.lastLoggedZxid = z(1, 2);
-  rig.learner.onTruncated(true);
-  assert.equal(rig.link.isPaused, false);
-  rig.hear(PROPOSAL, z(2, 1), 'x');
-  rig.hear(COMMIT, z(2, 1));
-  assert.deepEqual(rig.host.takeDeeds(), ['commit 200000001']);
-  assert.equal(rig.learner.syncKind, 'TRUNC');
+  const fixture = new LearnerFixture();
+  fixture.host.holds([z(1, 1), z(1, 2), z(1, 3)], 1);
+  fixture.discover();
+  fixture.hear(TRUNC, z(1, 2));
+  assert.equal(fixture.link.isPaused, true);
+  assert.deepEqual(fixture.host.takeDeeds(), ['truncate 100000002']);
+  fixture.host.storage.lastLoggedZxid = z(1, 2);
+  fixture.learner.onTruncated(true);
+  assert.equal(fixture.link.isPaused, false);
+  fixture.hear(PROPOSAL, z(2, 1), 'x');
+  fixture.hear(COMMIT, z(2, 1));
+  assert.deepEqual(fixture.host.takeDeeds(), ['commit 200000001']);
+  assert.equal(fixture.learner.syncKind, 'TRUNC');
 });
 
 test('a truncation to the start of an epoch may end earlier, others must end at the zxid', () => {
-  const rig = new LearnerFixture();
-  rig.host.holds([z(1, 9), z(2, 1)], 2);
-  rig.discover(3);
-  rig.hear(TRUNC, z(2, 0));
-  rig.host.storage.lastLoggedZxid = z(1, 9);
-  rig.learner.onTruncated(true);
-  assert.equal(rig.learner.phase, 'synchronization');
+  const fixture = new LearnerFixture();
+  fixture.host.holds([z(1, 9), z(2, 1)], 2);
+  fixture.discover(3);
+  fixture.hear(TRUNC, z(2, 0));
+  fixture.host.storage.lastLoggedZxid = z(1, 9);
+  fixture.learner.onTruncated(true);
+  assert.equal(fixture.learner.phase, 'synchronization');
   const wrong = new LearnerFixture();
   wrong.host.holds([z(1, 8), z(1, 9)], 2);
   wrong.discover(3);
@@ -144,43 +145,43 @@ test('a truncation to the start of an epoch may end earlier, others must end at 
 });
 
 test('T31: a learner that cannot truncate reports an empty history to get a snapshot', () => {
-  const rig = new LearnerFixture();
-  rig.host.holds([z(1, 5)], 1);
-  rig.discover();
-  const first = rig.link;
-  rig.hear(TRUNC, z(1, 2));
-  rig.learner.onTruncated(false);
+  const fixture = new LearnerFixture();
+  fixture.host.holds([z(1, 5)], 1);
+  fixture.discover();
+  const first = fixture.link;
+  fixture.hear(TRUNC, z(1, 2));
+  fixture.learner.onTruncated(false);
   assert.match(String(first.closedFor), /not in the local history/);
-  assert.equal(left(rig), '', 'it stays in its role');
-  assert.equal(rig.learner.phase, 'connecting');
-  rig.learner.onDialed(rig.link);
-  rig.hear(PacketType.LEADERINFO, z(2, 0), Uint8Array.of(0, 1, 0, 0));
-  assert.deepEqual(rig.link.take().slice(1), ['ACKEPOCH 0 ffffffff']);
-  rig.hear(DIFF, z(1, 5));
-  assert.match(left(rig), /DIFF although we have no usable history/);
+  assert.equal(left(fixture), '', 'it stays in its role');
+  assert.equal(fixture.learner.phase, 'connecting');
+  fixture.learner.onDialed(fixture.link);
+  fixture.hear(PacketType.LEADERINFO, z(2, 0), Uint8Array.of(0, 1, 0, 0));
+  assert.deepEqual(fixture.link.take().slice(1), ['ACKEPOCH 0 ffffffff']);
+  fixture.hear(DIFF, z(1, 5));
+  assert.match(left(fixture), /DIFF although we have no usable history/);
 });
 
 test('a learner that reports an empty history does not accept a newer epoch meanwhile', () => {
-  const rig = new LearnerFixture();
-  rig.host.holds([z(1, 5)], 1);
-  rig.discover();
-  rig.hear(TRUNC, z(1, 2));
-  rig.learner.onTruncated(false);
-  rig.learner.onDialed(rig.link);
-  rig.link.take();
-  rig.host.storage.takeAsked();
+  const fixture = new LearnerFixture();
+  fixture.host.holds([z(1, 5)], 1);
+  fixture.discover();
+  fixture.hear(TRUNC, z(1, 2));
+  fixture.learner.onTruncated(false);
+  fixture.learner.onDialed(fixture.link);
+  fixture.link.take();
+  fixture.host.storage.takeAsked();
   // To that leader zxid 0 would say that none of its quorum is ahead of it.
-  rig.hear(PacketType.LEADERINFO, z(3, 0), encodeLeaderInfo());
-  assert.match(left(rig), /epoch changed from 2 to 3/);
-  assert.deepEqual(rig.host.storage.takeAsked(), []);
-  assert.deepEqual(rig.link.take(), []);
+  fixture.hear(PacketType.LEADERINFO, z(3, 0), encodeLeaderInfo());
+  assert.match(left(fixture), /epoch changed from 2 to 3/);
+  assert.deepEqual(fixture.host.storage.takeAsked(), []);
+  assert.deepEqual(fixture.link.take(), []);
 });
 
 test('the declaration after LEADERINFO shows whether the leader is a Zabra server', () => {
-  const rig = new LearnerFixture();
-  rig.connect();
-  rig.hear(PacketType.LEADERINFO, z(1, 0), Uint8Array.of(0, 1, 0, 0));
-  assert.equal(rig.host.leaderVersion, 0);
+  const fixture = new LearnerFixture();
+  fixture.connect();
+  fixture.hear(PacketType.LEADERINFO, z(1, 0), Uint8Array.of(0, 1, 0, 0));
+  assert.equal(fixture.host.leaderVersion, 0);
   const other = new LearnerFixture();
   other.connect();
   other.hear(PacketType.LEADERINFO, z(1, 0), encodeLeaderInfo());
@@ -188,48 +189,48 @@ test('the declaration after LEADERINFO shows whether the leader is a Zabra serve
 });
 
 test('a TRUNC to an invalid zxid is refused', () => {
-  const rig = new LearnerFixture();
-  rig.host.holds([z(1, 5)], 1);
-  rig.discover();
-  rig.hear(TRUNC, -1);
-  assert.deepEqual(rig.host.takeDeeds(), []);
-  assert.equal(rig.host.dials.length, 2);
+  const fixture = new LearnerFixture();
+  fixture.host.holds([z(1, 5)], 1);
+  fixture.discover();
+  fixture.hear(TRUNC, -1);
+  assert.deepEqual(fixture.host.takeDeeds(), []);
+  assert.equal(fixture.host.dials.length, 2);
 });
 
 test('a SNAP is received and stored before the history continues', () => {
-  const rig = new LearnerFixture();
-  rig.host.holds([z(1, 5)], 1);
-  rig.discover();
-  rig.hear(SNAP, z(1, 9));
-  assert.deepEqual(rig.host.takeDeeds(), ['receive snapshot 100000009']);
+  const fixture = new LearnerFixture();
+  fixture.host.holds([z(1, 5)], 1);
+  fixture.discover();
+  fixture.hear(SNAP, z(1, 9));
+  assert.deepEqual(fixture.host.takeDeeds(), ['receive snapshot 100000009']);
   for (let time = 0; time < 5; time++) {
-    rig.after(900);
-    rig.learner.watch.onHeard();
+    fixture.after(900);
+    fixture.learner.watch.onHeard();
   }
-  rig.learner.onSnapshotReceived(null);
-  assert.equal(rig.link.isPaused, true);
-  assert.deepEqual(rig.host.takeDeeds(), ['install']);
-  rig.after(5000);
-  assert.equal(left(rig), '', 'our own disk is no silence of the leader');
-  rig.host.storage.lastLoggedZxid = z(1, 9);
-  rig.stored();
-  assert.equal(rig.link.isPaused, false);
+  fixture.learner.onSnapshotReceived(null);
+  assert.equal(fixture.link.isPaused, true);
+  assert.deepEqual(fixture.host.takeDeeds(), ['install']);
+  fixture.after(5000);
+  assert.equal(left(fixture), '', 'our own disk is no silence of the leader');
+  fixture.host.storage.lastLoggedZxid = z(1, 9);
+  fixture.stored();
+  assert.equal(fixture.link.isPaused, false);
   // The leader may repeat what the snapshot holds (T12).
-  rig.hear(PROPOSAL, z(1, 8), 'x');
-  rig.hear(COMMIT, z(1, 8));
-  rig.hear(PROPOSAL, z(1, 9), 'x');
-  rig.hear(PROPOSAL, z(1, 10), 'x');
-  rig.hear(COMMIT, z(1, 9));
-  rig.hear(COMMIT, z(1, 10));
-  assert.deepEqual(rig.host.takeDeeds(), ['commit 10000000a']);
+  fixture.hear(PROPOSAL, z(1, 8), 'x');
+  fixture.hear(COMMIT, z(1, 8));
+  fixture.hear(PROPOSAL, z(1, 9), 'x');
+  fixture.hear(PROPOSAL, z(1, 10), 'x');
+  fixture.hear(COMMIT, z(1, 9));
+  fixture.hear(COMMIT, z(1, 10));
+  assert.deepEqual(fixture.host.takeDeeds(), ['commit 10000000a']);
 });
 
 test('a stalled or malformed snapshot ends the role', () => {
-  const rig = new LearnerFixture();
-  rig.discover();
-  rig.hear(SNAP, z(1, 9));
-  rig.after(1001);
-  assert.match(left(rig), /the leader was silent for 1001 ms/);
+  const fixture = new LearnerFixture();
+  fixture.discover();
+  fixture.hear(SNAP, z(1, 9));
+  fixture.after(1001);
+  assert.match(left(fixture), /the leader was silent for 1001 ms/);
   const bad = new LearnerFixture();
   bad.discover();
   bad.hear(SNAP, z(1, 9));
@@ -238,106 +239,106 @@ test('a stalled or malformed snapshot ends the role', () => {
 });
 
 test('a learner requests a snapshot if the history in a DIFF has a gap', () => {
-  const holes: ((rig: LearnerFixture) => void)[] = [
-    (rig) => rig.hear(PROPOSAL, z(1, 3), 'x'),
-    (rig) => rig.hear(PROPOSAL, z(2, 2), 'x'),
-    (rig) => rig.hear(COMMIT, z(1, 2)),
-    (rig) => rig.hear(NEWLEADER, z(2, 0), 'cfg'),
+  const holes: ((fixture: LearnerFixture) => void)[] = [
+    (fixture) => fixture.hear(PROPOSAL, z(1, 3), 'x'),
+    (fixture) => fixture.hear(PROPOSAL, z(2, 2), 'x'),
+    (fixture) => fixture.hear(COMMIT, z(1, 2)),
+    (fixture) => fixture.hear(NEWLEADER, z(2, 0), 'cfg'),
   ];
   for (const hole of holes) {
-    const rig = new LearnerFixture();
-    rig.host.holds([z(1, 1)], 1);
-    rig.discover();
-    rig.hear(DIFF, z(1, 2));
-    hole(rig);
-    assert.equal(rig.host.dials.length, 2);
-    assert.deepEqual(rig.link.take(), []);
-    assert.equal(rig.learner.phase, 'connecting');
+    const fixture = new LearnerFixture();
+    fixture.host.holds([z(1, 1)], 1);
+    fixture.discover();
+    fixture.hear(DIFF, z(1, 2));
+    hole(fixture);
+    assert.equal(fixture.host.dials.length, 2);
+    assert.deepEqual(fixture.link.take(), []);
+    assert.equal(fixture.learner.phase, 'connecting');
   }
-  const rig = new LearnerFixture();
-  rig.discover();
-  rig.hear(SNAP, z(1, 2));
-  rig.learner.onSnapshotReceived(null);
-  rig.host.storage.lastLoggedZxid = z(1, 2);
-  rig.stored();
-  rig.hear(PROPOSAL, z(1, 4), 'x');
-  assert.match(left(rig), /PROPOSAL of 100000004 does not follow 100000002/);
+  const fixture = new LearnerFixture();
+  fixture.discover();
+  fixture.hear(SNAP, z(1, 2));
+  fixture.learner.onSnapshotReceived(null);
+  fixture.host.storage.lastLoggedZxid = z(1, 2);
+  fixture.stored();
+  fixture.hear(PROPOSAL, z(1, 4), 'x');
+  assert.match(left(fixture), /PROPOSAL of 100000004 does not follow 100000002/);
 });
 
 test('silence ends the role: initLimit until ACK of NEWLEADER, then syncLimit', () => {
-  const rig = new LearnerFixture();
-  rig.discover();
-  rig.after(1000);
-  rig.hear(DIFF, 0);
-  rig.after(1000);
-  assert.equal(left(rig), '');
-  rig.newLeader();
-  rig.after(500);
-  assert.equal(left(rig), '');
-  rig.after(1);
-  assert.match(left(rig), /the leader was silent for 501 ms/);
+  const fixture = new LearnerFixture();
+  fixture.discover();
+  fixture.after(1000);
+  fixture.hear(DIFF, 0);
+  fixture.after(1000);
+  assert.equal(left(fixture), '');
+  fixture.newLeader();
+  fixture.after(500);
+  assert.equal(left(fixture), '');
+  fixture.after(1);
+  assert.match(left(fixture), /the leader was silent for 501 ms/);
 });
 
 test('a slow disk is not mistaken for a silent leader', () => {
-  const rig = new LearnerFixture();
-  rig.discover();
-  rig.hear(DIFF, 0);
-  rig.hear(NEWLEADER, z(2, 0), 'cfg');
-  rig.after(5000);
-  rig.stored();
-  rig.after(5000);
-  rig.stored();
-  assert.deepEqual(rig.link.take().slice(2), ['ACK 200000000']);
-  rig.after(500);
-  assert.equal(left(rig), '');
+  const fixture = new LearnerFixture();
+  fixture.discover();
+  fixture.hear(DIFF, 0);
+  fixture.hear(NEWLEADER, z(2, 0), 'cfg');
+  fixture.after(5000);
+  fixture.stored();
+  fixture.after(5000);
+  fixture.stored();
+  assert.deepEqual(fixture.link.take().slice(2), ['ACK 200000000']);
+  fixture.after(500);
+  assert.equal(left(fixture), '');
 });
 
 test('a history that arrives faster than the disk writes is throttled, not buffered', () => {
-  const rig = new LearnerFixture();
-  rig.host.holds([z(1, 1)], 1);
-  rig.discover();
-  rig.hear(DIFF, z(1, 4));
-  rig.hear(PROPOSAL, z(1, 2), 'x');
-  rig.hear(COMMIT, z(1, 2));
-  assert.equal(rig.link.isPaused, false);
-  rig.host.storage.unsyncedBytes = rig.host.limits.queueBytesMax + 1;
-  rig.hear(PROPOSAL, z(1, 3), 'x');
-  assert.equal(rig.link.isPaused, true);
-  rig.after(5000);
-  assert.equal(left(rig), '', 'our own disk is no silence of the leader');
-  rig.learner.onSynced(z(1, 1));
-  assert.equal(rig.link.isPaused, true);
-  rig.host.storage.unsyncedBytes = 0;
-  rig.learner.onSynced(z(1, 2));
-  assert.equal(rig.link.isPaused, false);
-  rig.after(1000);
-  assert.equal(left(rig), '');
+  const fixture = new LearnerFixture();
+  fixture.host.holds([z(1, 1)], 1);
+  fixture.discover();
+  fixture.hear(DIFF, z(1, 4));
+  fixture.hear(PROPOSAL, z(1, 2), 'x');
+  fixture.hear(COMMIT, z(1, 2));
+  assert.equal(fixture.link.isPaused, false);
+  fixture.host.storage.unsyncedBytes = fixture.host.limits.queueBytesMax + 1;
+  fixture.hear(PROPOSAL, z(1, 3), 'x');
+  assert.equal(fixture.link.isPaused, true);
+  fixture.after(5000);
+  assert.equal(left(fixture), '', 'our own disk is no silence of the leader');
+  fixture.learner.onSynced(z(1, 1));
+  assert.equal(fixture.link.isPaused, true);
+  fixture.host.storage.unsyncedBytes = 0;
+  fixture.learner.onSynced(z(1, 2));
+  assert.equal(fixture.link.isPaused, false);
+  fixture.after(1000);
+  assert.equal(left(fixture), '');
 });
 
 test('an epoch that is already current is still stored again', () => {
-  const rig = new LearnerFixture();
-  rig.host.holds([z(2, 1)], 2);
-  rig.synchronise(2);
-  assert.deepEqual(rig.host.storage.takeAsked(), ['sync', 'currentEpoch 2']);
-  assert.deepEqual(rig.link.take().slice(1), ['ACKEPOCH 200000001 ffffffff', 'ACK 200000000']);
+  const fixture = new LearnerFixture();
+  fixture.host.holds([z(2, 1)], 2);
+  fixture.synchronise(2);
+  assert.deepEqual(fixture.host.storage.takeAsked(), ['sync', 'currentEpoch 2']);
+  assert.deepEqual(fixture.link.take().slice(1), ['ACKEPOCH 200000001 ffffffff', 'ACK 200000000']);
 });
 
 test('stop disconnects, and later inputs do nothing', () => {
-  const rig = new LearnerFixture();
-  rig.discover();
-  rig.hear(DIFF, 0);
-  rig.hear(NEWLEADER, z(2, 0), 'cfg');
-  rig.link.take();
-  rig.learner.stop('this server is stopping');
-  assert.equal(rig.link.closedFor, 'this server is stopping');
-  rig.stored();
-  rig.stored();
-  rig.learner.onSynced(z(9, 9));
-  rig.learner.onTruncated(true);
-  rig.learner.onSnapshotReceived(null);
-  rig.learner.onLinkClosed(rig.link, 'closed');
-  rig.hear(PROPOSAL, z(2, 1), 'x');
-  rig.after(100_000);
-  assert.deepEqual(rig.link.take(), []);
-  assert.equal(left(rig), '');
+  const fixture = new LearnerFixture();
+  fixture.discover();
+  fixture.hear(DIFF, 0);
+  fixture.hear(NEWLEADER, z(2, 0), 'cfg');
+  fixture.link.take();
+  fixture.learner.stop('this server is stopping');
+  assert.equal(fixture.link.closedFor, 'this server is stopping');
+  fixture.stored();
+  fixture.stored();
+  fixture.learner.onSynced(z(9, 9));
+  fixture.learner.onTruncated(true);
+  fixture.learner.onSnapshotReceived(null);
+  fixture.learner.onLinkClosed(fixture.link, 'closed');
+  fixture.hear(PROPOSAL, z(2, 1), 'x');
+  fixture.after(100_000);
+  assert.deepEqual(fixture.link.take(), []);
+  assert.equal(left(fixture), '');
 });

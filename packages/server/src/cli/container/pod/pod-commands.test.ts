@@ -6,27 +6,27 @@ import { once } from 'node:events';
 import net from 'node:net';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { waitForWord } from '../../../host/program.test-kit.ts';
-import { PodBed } from './pod.test-kit.ts';
+import { PodFixture } from './pod.test-kit.ts';
 
-let bed: PodBed;
+let fixture: PodFixture;
 beforeEach(async () => {
-  bed = await PodBed.open();
+  fixture = await PodFixture.open();
 });
-afterEach(() => bed.close());
+afterEach(() => fixture.close());
 
 describe('zookeeper-ready', () => {
   it('checks liveness, serving and quorum, and prints the metrics', async () => {
-    bed.run('start-zookeeper', bed.flags());
-    await waitForWord(bed.port, 'srvr', /Mode: standalone/);
-    const port = String(bed.port);
-    assert.deepEqual(await bed.outcome('zookeeper-ready', [port]), [0, '', '']);
-    assert.deepEqual(await bed.outcome('zookeeper-ready', ['--serving', port]), [0, '', '']);
-    assert.deepEqual(await bed.outcome('zookeeper-ready', ['--quorum', port]), [0, '', '']);
+    fixture.run('start-zookeeper', fixture.flags());
+    await waitForWord(fixture.port, 'srvr', /Mode: standalone/);
+    const port = String(fixture.port);
+    assert.deepEqual(await fixture.outcome('zookeeper-ready', [port]), [0, '', '']);
+    assert.deepEqual(await fixture.outcome('zookeeper-ready', ['--serving', port]), [0, '', '']);
+    assert.deepEqual(await fixture.outcome('zookeeper-ready', ['--quorum', port]), [0, '', '']);
     const older = { ZK_CLIENT_PORT: port };
-    assert.deepEqual(await bed.outcome('zkOk.sh', [], older), [0, '', '']);
+    assert.deepEqual(await fixture.outcome('zkOk.sh', [], older), [0, '', '']);
     for (const outcome of [
-      await bed.outcome('zookeeper-metrics', [port]),
-      await bed.outcome('zkMetrics.sh', [], older),
+      await fixture.outcome('zookeeper-metrics', [port]),
+      await fixture.outcome('zkMetrics.sh', [], older),
     ]) {
       assert.equal(outcome[0], 0);
       assert.match(outcome[1], /^zk_version\t3\.9\.5.*\nzk_server_state\tstandalone\n/);
@@ -34,24 +34,24 @@ describe('zookeeper-ready', () => {
   });
 
   it('accepts a member without a quorum, unless an option requires more', async () => {
-    bed.run('start-zookeeper', bed.flags('--servers=3'));
-    await waitForWord(bed.port, 'ruok', /^imok$/);
-    const port = String(bed.port);
-    assert.deepEqual(await bed.outcome('zookeeper-ready', [port]), [0, '', '']);
+    fixture.run('start-zookeeper', fixture.flags('--servers=3'));
+    await waitForWord(fixture.port, 'ruok', /^imok$/);
+    const port = String(fixture.port);
+    assert.deepEqual(await fixture.outcome('zookeeper-ready', [port]), [0, '', '']);
     for (const option of ['--serving', '--quorum']) {
-      const [code, out] = await bed.outcome('zookeeper-ready', [option, port]);
+      const [code, out] = await fixture.outcome('zookeeper-ready', [option, port]);
       assert.equal(code, 1);
       assert.match(out, /^zookeeper-ready: the answer to srvr on port \d+ is "This ZooKeeper inst/);
     }
   });
 
   it('reports a failure in one line', async () => {
-    const port = String(bed.port);
+    const port = String(fixture.port);
     const none = `zookeeper-ready: no answer to ruok on port ${port}\n`;
-    assert.deepEqual(await bed.outcome('zookeeper-ready', [port]), [1, none, '']);
+    assert.deepEqual(await fixture.outcome('zookeeper-ready', [port]), [1, none, '']);
     const metrics = `zookeeper-metrics: no answer on port ${port}\n`;
-    assert.deepEqual(await bed.outcome('zookeeper-metrics', [port]), [1, metrics, '']);
-    const [code, out] = await bed.outcome('zookeeper-ready', ['all']);
+    assert.deepEqual(await fixture.outcome('zookeeper-metrics', [port]), [1, metrics, '']);
+    const [code, out] = await fixture.outcome('zookeeper-ready', ['all']);
     assert.deepEqual([code, out.split(' ', 1)[0]], [1, 'Usage:']);
   });
 
@@ -60,15 +60,15 @@ describe('zookeeper-ready', () => {
     const server = net.createServer((socket) => {
       if (answer !== '') socket.end(answer);
     });
-    await new Promise<void>((resolve) => server.listen(bed.port, '127.0.0.1', resolve));
-    const port = String(bed.port);
+    await new Promise<void>((resolve) => server.listen(fixture.port, '127.0.0.1', resolve));
+    const port = String(fixture.port);
     try {
-      const [code, out] = await bed.outcome('zookeeper-ready', [port]);
+      const [code, out] = await fixture.outcome('zookeeper-ready', [port]);
       assert.equal(code, 1);
       assert.match(out, /the answer to ruok on port \d+ is "imok/);
       answer = '';
       const started = Date.now();
-      assert.equal((await bed.outcome('zookeeper-ready', [port]))[0], 1);
+      assert.equal((await fixture.outcome('zookeeper-ready', [port]))[0], 1);
       assert.ok(Date.now() - started >= 2900, 'it gave the server its time');
     } finally {
       server.close();
@@ -84,22 +84,22 @@ const STOPPED = `require('node:net').createServer().listen(
 
 describe('zookeeper-ready, with a suspended server', () => {
   it('times out after 3 s, even if connecting blocks', async () => {
-    const server = spawn(process.execPath, ['-e', STOPPED, String(bed.port)]);
+    const server = spawn(process.execPath, ['-e', STOPPED, String(fixture.port)]);
     const sockets: net.Socket[] = [];
     try {
       await once(server.stdout, 'data');
       // Those that fit into its queue are connected, the next one is not.
       for (let isFull = false; !isFull; ) {
-        const socket = net.connect(bed.port, '127.0.0.1').on('error', () => {});
+        const socket = net.connect(fixture.port, '127.0.0.1').on('error', () => {});
         sockets.push(socket);
         const timer = new Promise((resolve) => setTimeout(resolve, 500, 'full'));
         isFull = (await Promise.race([once(socket, 'connect'), timer])) === 'full';
       }
       const started = performance.now();
-      const [code, out] = await bed.outcome('zookeeper-ready', [String(bed.port)]);
+      const [code, out] = await fixture.outcome('zookeeper-ready', [String(fixture.port)]);
       assert.deepEqual(
         [code, out],
-        [1, `zookeeper-ready: no answer to ruok on port ${bed.port}\n`],
+        [1, `zookeeper-ready: no answer to ruok on port ${fixture.port}\n`],
       );
       assert.ok(performance.now() - started < 20_000, 'it waited for the connection');
     } finally {
@@ -111,42 +111,42 @@ describe('zookeeper-ready, with a suspended server', () => {
 
 describe('zkGenConfig.sh', () => {
   const variables = () => ({
-    ZK_CONF_DIR: bed.at('conf'),
-    ZK_DATA_DIR: bed.at('data'),
-    ZK_DATA_LOG_DIR: bed.at('datalog'),
-    ZK_LOG_DIR: bed.at('logs'),
+    ZK_CONF_DIR: fixture.at('conf'),
+    ZK_DATA_DIR: fixture.at('data'),
+    ZK_DATA_LOG_DIR: fixture.at('datalog'),
+    ZK_LOG_DIR: fixture.at('logs'),
     ZK_HEAP_SIZE: '128M',
   });
 
   it('writes and prints the configuration from the variables', async () => {
-    bed.callMachine('zk-2');
+    fixture.callMachine('zk-2');
     const more = { ...variables(), ZK_REPLICAS: '3', ZK_TICK_TIME: '1000', ZK_PURGE_INTERVAL: '1' };
-    const [code, out, err] = await bed.outcome('zkGenConfig.sh', [], more);
+    const [code, out, err] = await fixture.outcome('zkGenConfig.sh', [], more);
     assert.deepEqual([code, err], [0, '']);
-    assert.ok(out.startsWith(`ZK_REPLICAS=3\nMY_ID=3\nZK_DATA_DIR=${bed.at('data')}\n`), out);
-    assert.ok(out.includes(`\nWrote ${bed.at('conf')}/zoo.cfg\n`));
-    const cfg = bed.text('conf/zoo.cfg');
+    assert.ok(out.startsWith(`ZK_REPLICAS=3\nMY_ID=3\nZK_DATA_DIR=${fixture.at('data')}\n`), out);
+    assert.ok(out.includes(`\nWrote ${fixture.at('conf')}/zoo.cfg\n`));
+    const cfg = fixture.text('conf/zoo.cfg');
     assert.ok(out.endsWith(cfg));
     assert.match(cfg, /^tickTime=1000$/m);
     assert.match(cfg, /^minSessionTimeout=2000$/m);
     assert.match(cfg, /^autopurge\.purgeInterval=1$/m);
     assert.match(cfg, /^server\.3=zk-2\.zk\.test\.invalid:2888:3888$/m);
-    assert.equal(bed.text('data/myid'), '3\n');
-    const javaEnv = `ZOO_LOG_DIR=${bed.at('logs')}\nJVMFLAGS="-Xmx128M -Xms128M"\n`;
-    assert.equal(bed.text('conf/java.env'), javaEnv);
+    assert.equal(fixture.text('data/myid'), '3\n');
+    const javaEnv = `ZOO_LOG_DIR=${fixture.at('logs')}\nJVMFLAGS="-Xmx128M -Xms128M"\n`;
+    assert.equal(fixture.text('conf/java.env'), javaEnv);
   });
 
   it('finds its id in a list of hosts', async () => {
     const more = { ...variables(), ZK_ENSEMBLE: 'other.x;zk-0.zk.test.invalid' };
-    const [code, out] = await bed.outcome('zkGenConfig.sh', [], more);
+    const [code, out] = await fixture.outcome('zkGenConfig.sh', [], more);
     assert.equal(code, 0);
     assert.match(out, /^ZK_REPLICAS=2\nMY_ID=2\n/);
-    assert.match(bed.text('conf/zoo.cfg'), /^server\.1=other\.x:2888:3888$/m);
-    assert.equal(bed.text('data/myid'), '2\n');
+    assert.match(fixture.text('conf/zoo.cfg'), /^server\.1=other\.x:2888:3888$/m);
+    assert.equal(fixture.text('data/myid'), '2\n');
   });
 
   it('requires the number of servers', async () => {
     const wanted = 'Cannot configure: ZK_REPLICAS is not set, expected the number of servers\n';
-    assert.deepEqual(await bed.outcome('zkGenConfig.sh', [], variables()), [1, '', wanted]);
+    assert.deepEqual(await fixture.outcome('zkGenConfig.sh', [], variables()), [1, '', wanted]);
   });
 });

@@ -9,7 +9,7 @@ import { makeDirectory, Program, SCRIPTS } from '../../../host/program.test-kit.
 
 const DOMAIN = 'zk.test.invalid';
 
-export class PodBed {
+export class PodFixture {
   readonly root = makeDirectory();
   readonly port: number;
   readonly #programs: Program[] = [];
@@ -19,8 +19,8 @@ export class PodBed {
     this.callMachine('zk-0');
   }
 
-  static async open(): Promise<PodBed> {
-    return new PodBed(await freePort());
+  static async open(): Promise<PodFixture> {
+    return new PodFixture(await freePort());
   }
 
   /** A `hostname` of our own comes first in the path of what is started. */

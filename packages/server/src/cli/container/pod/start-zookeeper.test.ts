@@ -6,13 +6,13 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { waitForWord } from '../../../host/program.test-kit.ts';
-import { childOf, PodBed } from './pod.test-kit.ts';
+import { childOf, PodFixture } from './pod.test-kit.ts';
 
-let bed: PodBed;
+let fixture: PodFixture;
 beforeEach(async () => {
-  bed = await PodBed.open();
+  fixture = await PodFixture.open();
 });
-afterEach(() => bed.close());
+afterEach(() => fixture.close());
 
 /** The lines that the tutorial's `kubectl logs` is about. */
 const LINE = new RegExp(
@@ -22,17 +22,17 @@ const LINE = new RegExp(
 
 describe('start-zookeeper', () => {
   it('runs a server with the process name java, logs each probe, and exits with 143', async () => {
-    const program = bed.run('start-zookeeper', bed.flags());
-    await waitForWord(bed.port, 'ruok', /^imok$/);
+    const program = fixture.run('start-zookeeper', fixture.flags());
+    await waitForWord(fixture.port, 'ruok', /^imok$/);
     assert.equal(childOf(program.process.pid).name, 'java');
     const probe = ['Accepted socket connection', 'Processing ruok command', 'Closed socket connec'];
     for (const words of probe) await program.until(new RegExp(words));
-    assert.match(await waitForWord(bed.port, 'conf', /maxClientCnxns=60/), /tickTime=2000/);
+    assert.match(await waitForWord(fixture.port, 'conf', /maxClientCnxns=60/), /tickTime=2000/);
     program.process.kill('SIGTERM');
     assert.deepEqual(await program.ended, { code: 143, signal: null });
     for (const line of program.out.trimEnd().split('\n')) assert.match(line, LINE);
-    assert.ok(program.err.startsWith(bed.text('conf/zoo.cfg')), program.err);
-    assert.equal(fs.existsSync(bed.at('data/myid')), false, 'a server alone has no id');
+    assert.ok(program.err.startsWith(fixture.text('conf/zoo.cfg')), program.err);
+    assert.equal(fs.existsSync(fixture.at('data/myid')), false, 'a server alone has no id');
   });
 
   it('forwards SIGINT, and returns the exit code of a killed server', async () => {
@@ -42,8 +42,8 @@ describe('start-zookeeper', () => {
       ['SIGKILL', true, 137],
     ] as const;
     for (const [signal, isForServer, code] of endings) {
-      const program = bed.run('start-zookeeper', bed.flags());
-      await waitForWord(bed.port, 'srvr', /Mode: standalone/);
+      const program = fixture.run('start-zookeeper', fixture.flags());
+      await waitForWord(fixture.port, 'srvr', /Mode: standalone/);
       const { pid } = childOf(program.process.pid);
       process.kill(isForServer ? pid : (program.process.pid ?? 0), signal);
       assert.equal((await program.ended).code, code, signal);
@@ -51,21 +51,21 @@ describe('start-zookeeper', () => {
   });
 
   it('keeps running while its server is suspended and resumed', async () => {
-    const program = bed.run('start-zookeeper', bed.flags());
-    await waitForWord(bed.port, 'ruok', /^imok$/);
+    const program = fixture.run('start-zookeeper', fixture.flags());
+    await waitForWord(fixture.port, 'ruok', /^imok$/);
     const { pid } = childOf(program.process.pid);
     process.kill(pid, 'SIGSTOP');
     // Another script with job control and a child that is stopped later has heard of that by then.
     const other = spawn('bash', ['-c', 'set -m; sleep 60 & kill -STOP $!; wait $!']);
     assert.deepEqual(await once(other, 'exit'), [147, null]);
     process.kill(pid, 'SIGCONT');
-    await waitForWord(bed.port, 'ruok', /^imok$/);
+    await waitForWord(fixture.port, 'ruok', /^imok$/);
     program.process.kill('SIGTERM');
     assert.equal((await program.ended).code, 143);
   });
 
   it('exits with 143 if it is terminated before its server starts', async () => {
-    const program = bed.run('start-zookeeper', bed.flags('--servers=3'));
+    const program = fixture.run('start-zookeeper', fixture.flags('--servers=3'));
     await new Promise((resolve) => program.process.once('spawn', resolve));
     while (childOf(program.process.pid).name === '') assert.equal(program.process.exitCode, null);
     program.process.kill('SIGTERM');
@@ -73,13 +73,13 @@ describe('start-zookeeper', () => {
   });
 
   it('takes the log level and format from its flags', async () => {
-    const quiet = bed.run('start-zookeeper', bed.flags('--log_level=ERROR'));
-    await waitForWord(bed.port, 'srvr', /Mode/);
+    const quiet = fixture.run('start-zookeeper', fixture.flags('--log_level=ERROR'));
+    await waitForWord(fixture.port, 'srvr', /Mode/);
     quiet.process.kill('SIGTERM');
     await quiet.ended;
     assert.equal(quiet.out, '');
-    const json = bed.run('start-zookeeper', bed.flags('--log_format=json'));
-    await waitForWord(bed.port, 'srvr', /Mode/);
+    const json = fixture.run('start-zookeeper', fixture.flags('--log_format=json'));
+    await waitForWord(fixture.port, 'srvr', /Mode/);
     json.process.kill('SIGTERM');
     await json.ended;
     for (const line of json.out.trimEnd().split('\n')) {
@@ -88,21 +88,21 @@ describe('start-zookeeper', () => {
   });
 
   it('writes myid once, and all other files at each start', async () => {
-    bed.callMachine('zk-1');
+    fixture.callMachine('zk-1');
     const start = async (...flags: string[]) => {
-      const program = bed.run('start-zookeeper', bed.flags('--servers=3', ...flags));
+      const program = fixture.run('start-zookeeper', fixture.flags('--servers=3', ...flags));
       await program.until(/Starting quorum peer, myid=2/);
       program.process.kill('SIGTERM');
       assert.equal((await program.ended).code, 143);
     };
     await start();
-    assert.equal(bed.text('data/myid'), '2\n');
-    const { ino } = fs.statSync(bed.at('data/myid'));
-    assert.match(bed.text('conf/zoo.cfg'), /^server\.3=zk-2\.zk\.test\.invalid:2888:3888\n$/m);
+    assert.equal(fixture.text('data/myid'), '2\n');
+    const { ino } = fs.statSync(fixture.at('data/myid'));
+    assert.match(fixture.text('conf/zoo.cfg'), /^server\.3=zk-2\.zk\.test\.invalid:2888:3888\n$/m);
     await start('--tick_time=1000');
-    assert.match(bed.text('conf/zoo.cfg'), /^tickTime=1000$/m);
-    assert.equal(fs.statSync(bed.at('data/myid')).ino, ino);
-    assert.deepEqual(fs.readdirSync(bed.at('conf')).toSorted(), [
+    assert.match(fixture.text('conf/zoo.cfg'), /^tickTime=1000$/m);
+    assert.equal(fs.statSync(fixture.at('data/myid')).ino, ino);
+    assert.deepEqual(fs.readdirSync(fixture.at('conf')).toSorted(), [
       'java.env',
       'log4j.properties',
       'zoo.cfg',
@@ -110,7 +110,7 @@ describe('start-zookeeper', () => {
   });
 
   it('prints its usage', async () => {
-    const [code, out, err] = await bed.outcome('start-zookeeper', ['-h']);
+    const [code, out, err] = await fixture.outcome('start-zookeeper', ['-h']);
     assert.equal(code, 0);
     assert.match(out, /^Usage: start-zookeeper \[OPTIONS\]\n/);
     assert.equal(err, '');
@@ -119,9 +119,9 @@ describe('start-zookeeper', () => {
 
 /** Everything below the directory: names and texts. */
 function contents(): string {
-  const names = fs.readdirSync(bed.root, { recursive: true }).map(String).toSorted();
-  const files = names.filter((name) => fs.statSync(bed.at(name)).isFile());
-  return [...names, ...files.map((name) => bed.text(name))].join('\n');
+  const names = fs.readdirSync(fixture.root, { recursive: true }).map(String).toSorted();
+  const files = names.filter((name) => fs.statSync(fixture.at(name)).isFile());
+  return [...names, ...files.map((name) => fixture.text(name))].join('\n');
 }
 
 interface Refusal {
@@ -144,7 +144,7 @@ const REFUSALS: readonly Refusal[] = [
   },
   {
     why: 'a conf directory that is none',
-    prepare: () => fs.writeFileSync(bed.at('conf'), 'mine'),
+    prepare: () => fs.writeFileSync(fixture.at('conf'), 'mine'),
     message: /^Cannot create ".*\/conf": EEXIST/,
   },
   {
@@ -155,8 +155,8 @@ const REFUSALS: readonly Refusal[] = [
   {
     why: 'the id of another server',
     prepare: () => {
-      fs.mkdirSync(bed.at('data'));
-      fs.writeFileSync(bed.at('data/myid'), '2\n');
+      fs.mkdirSync(fixture.at('data'));
+      fs.writeFileSync(fixture.at('data/myid'), '2\n');
     },
     message: /^Cannot start server 1: ".*\/data\/myid" says "2", the host name says 1$/m,
   },
@@ -175,18 +175,18 @@ const REFUSALS: readonly Refusal[] = [
 describe('start-zookeeper refuses', () => {
   for (const { why, flags = [], variables = {}, hostName = 'zk-0', prepare, message } of REFUSALS) {
     it(`${why}, with a one-line error, and changes nothing`, async () => {
-      bed.callMachine(hostName);
-      fs.mkdirSync(bed.at('logs'));
+      fixture.callMachine(hostName);
+      fs.mkdirSync(fixture.at('logs'));
       for (const name of ['zoo.cfg', 'java.env', 'log4j.properties']) {
         if (prepare === undefined) break;
         if (name === 'zoo.cfg') prepare();
-        if (!fs.existsSync(bed.at('conf'))) fs.mkdirSync(bed.at('conf'));
-        if (fs.statSync(bed.at('conf')).isDirectory())
-          fs.writeFileSync(bed.at(`conf/${name}`), 'x');
+        if (!fs.existsSync(fixture.at('conf'))) fs.mkdirSync(fixture.at('conf'));
+        if (fs.statSync(fixture.at('conf')).isDirectory())
+          fs.writeFileSync(fixture.at(`conf/${name}`), 'x');
       }
       const before = contents();
-      const args = bed.flags('--servers=3', ...flags);
-      const [code, out, err] = await bed.outcome('start-zookeeper', args, variables);
+      const args = fixture.flags('--servers=3', ...flags);
+      const [code, out, err] = await fixture.outcome('start-zookeeper', args, variables);
       assert.equal(code, 1);
       assert.equal(out, '');
       assert.match(err, message);

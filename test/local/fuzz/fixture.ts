@@ -1,5 +1,5 @@
 /**
- * Bed: the fixture that runs the fuzzed server as a complete state machine without sockets, either
+ * Runs the fuzzed server as a complete state machine without sockets, either
  * standalone or with two other real servers. It drives all of them: inputs arrive during a turn,
  * and the outputs are processed at its end. Disks and links take one turn, and time advances only
  * on request.
@@ -35,11 +35,11 @@ export interface Host {
   readonly disk: MemoryDisk;
 }
 
-export class Bed {
+export class Fixture {
   readonly kind: ServerKind;
   /** As it stands after the kind's changes. */
   readonly config: PeerConfig;
-  /** All members, one for a server that stands alone. */
+  /** All members, one for a standalone server. */
   readonly hosts: readonly Host[];
   readonly net: LinkNet;
   /** Transactions on the disk of the server that is fuzzed. */
@@ -56,7 +56,7 @@ export class Bed {
   hasRole = true;
   readonly #target: Host;
   #gone: FuzzClient[] = [];
-  /** Called about once a second of the bed's time, in a turn: whoever keeps a session pings. */
+  /** Called about once a second of the fixture's time, in a turn: whoever keeps a session pings. */
   onSecond: () => void;
   /** Called with each log event of the server that is fuzzed. */
   onEvent: ((event: LogEvent) => void) | null = null;

@@ -1,5 +1,5 @@
 /**
- * Bed: the fixture that all parts of the run share: the shell, the transcript, the volumes
+ * Holds what all parts of the run share: the shell, the transcript, the volumes
  * provisioned for claims, and the manifests adapted to this cluster.
  */
 
@@ -13,7 +13,7 @@ export const MANIFEST = 'deploy/kubernetes/tutorial/zookeeper.yaml';
 export const REGISTRY = `${ADDRESS}:5000`;
 const SECONDS_MAX = 60;
 
-export class Bed {
+export class Fixture {
   readonly lab: string;
   readonly shell: Shell;
   readonly transcript: Transcript;
