@@ -126,6 +126,13 @@ says 'a mounted zoo.cfg of Bitnami is refused' 'would have no effect' 'install t
 matches 'a restore writes to the dataDir of extraConfig' '/var/lib/zookeeper/snap' \
   helm template r $CHART --show-only templates/restore.yaml \
   --set replicaCount=0,restore.backup=latest,extraConfig=dataDir=/var/lib/zookeeper/snap
+matches 'a restore mounts an existing log claim' 'claimName: "own-log"' \
+  helm template r $CHART --show-only templates/restore.yaml --set replicaCount=0,restore.backup=b \
+  --set dataLogDir=/tx_log,persistence.dataLogDir.existingClaim=own-log
+check 'that job is valid' rendered --set replicaCount=0,restore.backup=b \
+  --set dataLogDir=/tx_log,persistence.dataLogDir.existingClaim=own-log
+says 'a restore cannot check a log on an extra volume' 'does not mount extra volumes' 'install t' \
+  '--set replicaCount=0,restore.backup=b,extraConfig=dataLogDir=/x,extraVolumeMounts[0].mountPath=/x'
 check 'data on the volume is accepted' rendered --set extraConfig=dataLogDir=/var/lib/zookeeper/l
 jobs_of() { helm get hooks "$1" | grep -oE "$1-zookeeper-(scale|shrink)" | sort -u; }
 helm install first $CHART >/dev/null
@@ -155,7 +162,8 @@ says 'blank persistence is refused' 'null or blank' 'upgrade s' '--set persisten
 says 'it starts with its size' 'post-upgrade hooks failed' 'upgrade s' '--set replicaCount=3'
 kubectl create namespace b >/dev/null
 helm -n b install my test/system/kubernetes/bitnami/chart --set reference=none >/dev/null
-kubectl -n b set env statefulset/my-zookeeper ZOO_DATA_LOG_DIR=/bitnami/zookeeper/txlog >/dev/null
+kubectl -n b set env statefulset/my-zookeeper ZOO_DATA_LOG_DIR=/bitnami/zookeeper/txlog \
+  ZOO_DATA_DIR=/bitnami/zookeeper/ignored >/dev/null
 takeover="-f $CHART/values-bitnami.yaml --set replicaCount=3 --no-hooks --force-conflicts"
 says 'a takeover without their log is refused' 'add dataLogDir=/var/lib/zookeeper/txlog' \
   '-n b upgrade my' "$takeover"

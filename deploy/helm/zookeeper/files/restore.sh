@@ -1,4 +1,5 @@
-# The restore job. Arguments: the name of a backup or "latest", the server ID, and dataDir.
+# The restore job. Arguments: the name of a backup or "latest", the server ID, dataDir and
+# dataLogDir.
 set -euo pipefail
 data=$3
 backup=/backup/$1
@@ -20,6 +21,13 @@ if [ "$1" = latest ]; then
   done
 fi
 if [ ! -d "$backup" ]; then refuse "$1" 'there is no such backup'; fi
+for log in "$4"/version-2/log.*; do
+  if [ "$4" != "$data" ] && [ -e "$log" ]; then
+    echo "Cannot restore while $4 has transaction logs: they may have writes that the backup" \
+      'lacks, and the server would purge them. Copy them elsewhere, and empty that volume' >&2
+    exit 1
+  fi
+done
 # Write myid first, so that a second restore of this server gets a higher epoch.
 mkdir -p "$data"
 if [ ! -e "$data/myid" ]; then echo "$2" >"$data/myid"; fi

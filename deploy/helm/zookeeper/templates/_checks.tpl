@@ -117,11 +117,12 @@
 {{- end -}}
 {{- end -}}
 
-{{- /* Bitnami's pods mount the data volume at another path, and variables can move their files. */ -}}
+{{- /* Bitnami's pods mount the data volume at another path, and variables can move their files.
+ZOO_DATA_DIR cannot: their image overwrites it. */ -}}
 {{- define "zookeeper.checkDirectories" -}}
 {{- $variables := include "zookeeper.liveVariables" . | fromYaml -}}
 {{- if hasKey $variables "ZOO_SERVERS" -}}
-{{- $data := coalesce $variables.ZOO_CFG_dataDir $variables.ZOO_DATA_DIR "/bitnami/zookeeper/data" -}}
+{{- $data := coalesce $variables.ZOO_CFG_dataDir "/bitnami/zookeeper/data" -}}
 {{- $log := coalesce $variables.ZOO_CFG_dataLogDir $variables.ZOO_DATA_LOG_DIR $data -}}
 {{- $ours := include "zookeeper.directories" . | fromYaml -}}
 {{- range $key, $path := dict "dataDir" (clean $data) "dataLogDir" (clean $log) -}}

@@ -114,7 +114,7 @@ tls: {{ include "zookeeper.tlsSecret" . | quote }}
 {{- end -}}
 
 {{- /* Metadata and spec of a job's pod. Takes root, component, command and args, and optionally
-optional, resources, claims (a map from mount paths), env, serviceAccount and token. */ -}}
+optional, resources, claims (a path and a name for each volume), env, serviceAccount and token. */ -}}
 {{- define "zookeeper.jobPod" -}}
 {{- $jobs := .root.Values.jobs | default dict -}}
 metadata:
@@ -139,19 +139,19 @@ spec:
     terminationMessagePolicy: FallbackToLogsOnError
     volumeMounts:
     {{- include "zookeeper.mounts" .root | nindent 4 }}
-    {{- range $path, $claim := .claims }}
-    - name: {{ base $path }}
-      mountPath: {{ $path }}
+    {{- range $name, $claim := .claims }}
+    - name: {{ $name }}
+      mountPath: {{ $claim.path }}
     {{- end }}
     {{- with $jobs.extraVolumeMounts }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
   volumes:
   {{- include "zookeeper.volumes" . | nindent 2 }}
-  {{- range $path, $claim := .claims }}
-  - name: {{ base $path }}
+  {{- range $name, $claim := .claims }}
+  - name: {{ $name }}
     persistentVolumeClaim:
-      claimName: {{ quote $claim }}
+      claimName: {{ quote $claim.name }}
   {{- end }}
   {{- with $jobs.extraVolumes }}
   {{- toYaml . | nindent 2 }}

@@ -28,5 +28,5 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
-      template: {{- include "zookeeper.jobPod" (dict "root" . "component" "backup" "resources" .Values.resources "claims" (dict "/backup" $claim) "command" (list "zabra" "k8s" "backup") "args" $args) | nindent 8 }}
+      template: {{- include "zookeeper.jobPod" (dict "root" . "component" "backup" "resources" .Values.resources "claims" (dict "backup" (dict "path" "/backup" "name" $claim)) "command" (list "zabra" "k8s" "backup") "args" $args) | nindent 8 }}
 {{- end }}

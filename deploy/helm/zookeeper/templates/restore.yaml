@@ -4,9 +4,12 @@
 {{- if or (int $.Values.replicaCount) (not $persistence.enabled) }}
 {{- fail "restore.backup needs replicaCount=0 and persistence. After the restore, empty it and set replicaCount" }}
 {{- end }}
-{{- $data := (include "zookeeper.directories" $ | fromYaml).dataDir }}
-{{- if not (hasPrefix "/var/lib/zookeeper/" (print $data "/")) }}
-{{- fail (printf "The restore job mounts only the data volume, and dataDir is %s. Restore by hand; see docs/kubernetes.md" $data) }}
+{{- $directories := include "zookeeper.directories" $ | fromYaml }}
+{{- range $key, $path := $directories }}
+{{- $mount := ternary (clean ($.Values.dataLogDir | default "/var/lib/zookeeper")) "/var/lib/zookeeper" (eq $key "dataLogDir") }}
+{{- if not (or (hasPrefix "/var/lib/zookeeper/" (print $path "/")) (hasPrefix (print $mount "/") (print $path "/"))) }}
+{{- fail (printf "The restore job does not mount extra volumes, and %s is %s. Restore by hand; see docs/kubernetes.md" $key $path) }}
+{{- end }}
 {{- end }}
 {{- $set := include "zookeeper.fullname" $ }}
 {{- $first := include "zookeeper.firstOrdinal" $ }}
@@ -25,12 +28,15 @@ spec: {{- include "zookeeper.claimSpec" (dict "root" $ "size" $persistence.size 
 ---
 {{- end }}
 {{- $notes := dict "helm.sh/hook" "post-install,post-upgrade" "helm.sh/hook-output-log-policy" "hook-succeeded,hook-failed" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
-{{- $claims := dict "/backup" (include "zookeeper.backupClaim" $) "/var/lib/zookeeper" $claim }}
+{{- $claims := dict "backup" (dict "path" "/backup" "name" (include "zookeeper.backupClaim" $)) "zookeeper" (dict "path" "/var/lib/zookeeper" "name" $claim) }}
+{{- with and $.Values.dataLogDir ($persistence.dataLogDir).existingClaim }}
+{{- $_ := set $claims "data-log" (dict "path" $.Values.dataLogDir "name" (tpl . $)) }}
+{{- end }}
 {{- $command := list "bash" "-c" ($.Files.Get "files/restore.sh") "restore" }}
 apiVersion: batch/v1
 kind: Job
 metadata: {{- include "zookeeper.metadata" (dict "root" $ "suffix" "-restore" "component" "restore" "annotations" $notes) | nindent 2 }}
 spec:
   backoffLimit: 0
-  template: {{- include "zookeeper.jobPod" (dict "root" $ "component" "restore" "resources" $.Values.resources "claims" $claims "command" $command "args" (list . (add1 $first | toString) $data)) | nindent 4 }}
+  template: {{- include "zookeeper.jobPod" (dict "root" $ "component" "restore" "resources" $.Values.resources "claims" $claims "command" $command "args" (list . (add1 $first | toString) $directories.dataDir $directories.dataLogDir)) | nindent 4 }}
 {{- end }}

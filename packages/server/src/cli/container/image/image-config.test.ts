@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
+import { parseJaas } from '../../../config/jaas-file.ts';
 import { makeDirectory } from '../../../host/program.test-kit.ts';
 import type { Variables } from '../pod/pod-options.ts';
 import { type ImageConfig, imageConfig } from './image-config.ts';
@@ -212,6 +213,12 @@ describe('logins from variables', () => {
     assert.ok(!zooCfg.includes('b0b'));
     const open = configOf({ ...login, ALLOW_ANONYMOUS_LOGIN: 'yes' });
     assert.ok(!open.zooCfg.includes('sessionRequireClientSASLAuth'));
+  });
+
+  it('may have names that are not words of the JAAS syntax', () => {
+    const { jaas } = configOf({ ...login, ZOO_SERVER_USERS: 'bob,a@b/c=d' });
+    const [module] = parseJaas(jaas, () => undefined).get('Server') ?? [];
+    assert.deepEqual([...(module?.options.keys() ?? [])], ['user_bob', 'user_a@b/c=d']);
   });
 
   it('K2: protect the ports between members', () => {

@@ -98,5 +98,5 @@ function option(name: string, value: string): string {
       `may not contain a backslash, a double quote, "$\{" or a line break`;
     throw refusal(`Cannot write the login "${name}": ${reason}`);
   }
-  return `${name}="${value}"`;
+  return /^[\w.-]+$/.test(name) ? `${name}="${value}"` : `"${name}"="${value}"`;
 }

@@ -1,0 +1,8 @@
+# The hook before a rollback to a stopped revision. Arguments: the file with the current size of
+# the ensemble, which earlier charts lack, and the size that the revision has recorded.
+set -euo pipefail
+if [ -e "$1" ] && [ "$(cat "$1")" -gt "$2" ]; then
+  echo "Cannot roll back to this stopped revision: it has recorded $2 pods, and the ensemble" \
+    "has $(cat "$1"). To stop the ensemble, upgrade with replicaCount=0" >&2
+  exit 1
+fi
