@@ -16,6 +16,7 @@ import {
   JuteReader,
   OpCode,
 } from '@zabra/protocol';
+import { BLOCK_DATA_BYTES_MAX } from '../tree/record-layout.ts';
 import { skipAcl } from './acl-memo.ts';
 import { AclWeight } from './acl-weight.ts';
 import type { Database } from './database.ts';
@@ -36,7 +37,7 @@ export const Demand = {
   RESERVE: 8,
   /** Deletes of existing znodes, which are rejected only if the log write would fail. */
   DELETION: 16,
-  /** A multi that adds data and frees as much. The gaps that it leaves may enlarge the process. */
+  /** Adds data and frees as much elsewhere. The gaps that it leaves may enlarge the process. */
   EXCHANGE: 32,
 } as const;
 
@@ -53,6 +54,8 @@ export const ZNODE_BYTES = 160;
 const PENDING_ZNODE_BYTES = 400;
 /** The length prefixes of the path and data in a request. */
 const LENGTHS_BYTES = 8;
+/** Data that shrinks by this factor needs little new memory, even if the old is not reusable. */
+const HARMLESS_SHRINK = 16;
 
 const PATH_OPCODES: ReadonlySet<number> = new Set([
   OpCode.delete,
@@ -95,7 +98,8 @@ export function demandOf(
   if (tally.growthBytes < 0 && tally.isDeletion) return Demand.DELETION;
   // Whether other parts offset a growing one is an estimate. The reserve bounds its error.
   const ofParts = tally.hasGrowingPart ? Demand.RESERVE | Demand.EXCHANGE : 0;
-  return (isSmall ? Demand.NEUTRAL : Demand.BULKY) | ofParts;
+  const ofMove = tally.movesData ? Demand.EXCHANGE : 0;
+  return (isSmall ? Demand.NEUTRAL : Demand.BULKY) | ofParts | ofMove;
 }
 
 /** The number of operations in a multi; 0 for any other request. */
@@ -130,6 +134,8 @@ class Tally {
   recursiveCount = 0;
   growthBytes = 0;
   hasGrowingPart = false;
+  /** Whether data moves from an extent into a slab, which cannot use the gap that is left. */
+  movesData = false;
   /** Whether the write creates a znode that is deleted automatically. */
   createsTransient = false;
   createsLasting = false;
@@ -175,10 +181,8 @@ class Tally {
     const dataBytes = this.#dataBytesOf(path);
     const before = this.growthBytes;
     if (isCreate) this.#addCreate(opcode, start, dataBytes !== null && !isPart);
-    else if (opcode === OpCode.setData) {
-      this.growthBytes += Math.max(r.range(), 0) - this.#credit(path, dataBytes, 0);
-      this.isDeletion = false;
-    } else if (opcode === OpCode.delete || opcode === OpCode.removeRecursive) {
+    else if (opcode === OpCode.setData) this.#addSetData(path, dataBytes);
+    else if (opcode === OpCode.delete || opcode === OpCode.removeRecursive) {
       this.growthBytes -= this.#credit(path, dataBytes, pathBytes + ZNODE_BYTES);
       this.isDeletion &&= dataBytes !== null;
     }
@@ -187,6 +191,17 @@ class Tally {
     const limit = isCreate ? 0 : r.int() >>> 0;
     if (opcode === OpCode.removeRecursive) this.recursiveCount += limit;
     return true;
+  }
+
+  #addSetData(path: string, dataBytes: number | null): void {
+    const after = Math.max(this.#reader.range(), 0);
+    const before = this.#credit(path, dataBytes, 0);
+    this.growthBytes += after - before;
+    this.isDeletion = false;
+    this.movesData ||=
+      before > BLOCK_DATA_BYTES_MAX &&
+      after <= BLOCK_DATA_BYTES_MAX &&
+      after * HARMLESS_SHRINK > before;
   }
 
   #addCreate(opcode: number, start: number, exists: boolean): void {

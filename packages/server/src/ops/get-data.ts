@@ -18,8 +18,9 @@ function read(c: ReadContext, w: JuteWriter): number {
   const watches = c.reader.bool();
   const code = c.locate(PERMISSION.perms);
   if (code !== ErrorCode.OK) return code;
-  if (watches) c.watch(WatchMode.DATA);
   const { nodes } = c.database.tree;
+  if (nodes.dataBytes(c.ref) > c.bytesAllowed) return ErrorCode.OPERATIONTIMEOUT;
+  if (watches) c.watch(WatchMode.DATA);
   nodes.writeData(c.ref, w);
   nodes.writeStat(c.ref, w, c.database.options.extendedTypes);
   return ErrorCode.OK;

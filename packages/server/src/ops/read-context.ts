@@ -40,6 +40,9 @@ const NO_REQUEST: OpRequest = {
 /** Buffers up to this size are covered by the bound on all output. */
 const SMALL_BUFFER_BYTES = 2 << 20;
 
+/** Larger than any reply, and still a small integer for V8. */
+export const ANY_BYTES = 2 ** 30 - 1;
+
 export class ReadContext {
   readonly database: Database;
   readonly reader: JuteReader;
@@ -56,6 +59,8 @@ export class ReadContext {
   cost = 0;
   /** There is no memory for a watch or for the reply, so the request fails as a whole. */
   isOutOfMemory = false;
+  /** The memory that is left for this reply. A larger one fails with OPERATIONTIMEOUT. */
+  bytesAllowed = ANY_BYTES;
   /** The ACL last checked for this request, or null. Many znodes have the same ACL. */
   #checkedAclId: number | null = null;
   #checkedPerms = 0;
@@ -73,7 +78,8 @@ export class ReadContext {
   }
 
   /** Starts a request whose reply is written to `w` at its current position. */
-  begin(request: OpRequest, watcher: Watcher | null, w: JuteWriter): void {
+  begin(request: OpRequest, watcher: Watcher | null, w: JuteWriter, bytesAllowed: number): void {
+    this.bytesAllowed = bytesAllowed;
     this.reader.reset(request.buffer, request.start, request.end);
     this.request = request;
     this.watcher = watcher;
@@ -95,7 +101,9 @@ export class ReadContext {
       this.#admittedBytes = w.buffer.length;
       this.isOutOfMemory ||= !this.database.admitsBuffer(w.buffer.length);
     }
-    return this.isOutOfMemory || w.position - this.#replyStart > bytesMax;
+    const bytes = w.position - this.#replyStart;
+    this.isOutOfMemory ||= bytes > this.bytesAllowed;
+    return this.isOutOfMemory || bytes > bytesMax;
   }
 
   readPath(): void {
@@ -155,6 +163,7 @@ export class ReadContext {
       database.onLimit?.('list', path, `Refusing the child list of "${path}": ${why}`);
       return ErrorCode.MARSHALLINGERROR;
     }
+    if (bytes > this.bytesAllowed) return ErrorCode.OPERATIONTIMEOUT;
     if (bytes <= database.replyRoomBytes) return ErrorCode.OK;
     if (!SHARING.includes(this.request.opcode)) return ErrorCode.MARSHALLINGERROR;
     if (childLists.find(ref) !== null) return ErrorCode.OK;

@@ -30,7 +30,7 @@ import { Database } from './database.ts';
 import { DigestAgreement } from './digest-agreement.ts';
 import type { PendingChanges } from './pending-changes.ts';
 import { PrepareContext } from './prepare-context.ts';
-import { ReadContext } from './read-context.ts';
+import { ANY_BYTES, ReadContext } from './read-context.ts';
 import type { OpRequest } from './request.ts';
 import type { Hashes, StateOptions } from './state-options.ts';
 import { OperationTable } from './table.ts';
@@ -191,7 +191,7 @@ export class ReplicatedState implements LoadOwner {
    * OK. Watches are set for `watcher`. A setWatches calls `watcher.onWatchEvent` before this
    * returns, so `w` must not be the half-written reply in the connection's own output.
    */
-  read(request: OpRequest, watcher: Watcher | null, w: JuteWriter): number {
+  read(request: OpRequest, watcher: Watcher | null, w: JuteWriter, bytesAllowed = ANY_BYTES): number {
     const op = this.operations.findRead(request.opcode);
     if (op === undefined) return ErrorCode.UNIMPLEMENTED;
     // Pending events must be delivered before the reply and before the watches change.
@@ -200,7 +200,7 @@ export class ReplicatedState implements LoadOwner {
       'Cannot read the tree before pending watch events are delivered',
     );
     const start = w.position;
-    this.#reading.begin(request, watcher, w);
+    this.#reading.begin(request, watcher, w, bytesAllowed);
     const found = op.read(this.#reading, w);
     const code = this.#reading.isOutOfMemory ? ErrorCode.OPERATIONTIMEOUT : found;
     this.discardedBytes = code === ErrorCode.OK ? 0 : w.position - start;

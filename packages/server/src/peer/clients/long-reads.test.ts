@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { OpCode, writeAclVector } from '@zabra/protocol';
+import { ErrorCode, OpCode, writeAclVector } from '@zabra/protocol';
 import type { FixtureClient } from '../fixture-client.test-kit.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
 
@@ -86,6 +86,41 @@ describe('slow reads', () => {
     fixture.run();
     assert.equal(client.closed, 'cut');
     assert.deepEqual([light.closed, light.xids()], ['', [1, 2, 3]]);
+  });
+
+  it('share the buffer limit when one commit releases those of many clients', (context) => {
+    const fixture = new ServerFixture();
+    const [light, ...heavy] = Array.from({ length: 31 }, () => fixture.client());
+    assert.ok(light !== undefined);
+    light.create(1, '/large', new Uint8Array(500_000));
+    light.create(1, '/small', new Uint8Array(100));
+    fixture.run();
+    light.replies();
+    context.mock.getter(fixture.server.headroom.memory, 'bufferBytesMax', () => 4_100_000);
+    fixture.disk.isLogStuck = true;
+    for (const client of [...heavy, light]) {
+      client.setData(1, '/small', new Uint8Array(100));
+      for (let n = 0; n < 5; n++) client.getData(2, client === light ? '/small' : '/large');
+      client.setData(3, '/small', new Uint8Array(100));
+    }
+    fixture.run();
+    fixture.disk.isLogStuck = false;
+    const read = context.mock.method(fixture.server.state, 'read');
+    let servedMax = 0;
+    for (let turn = 0; turn < 100; turn++) {
+      read.mock.resetCalls();
+      fixture.turn();
+      const served = read.mock.calls.filter(({ result }) => result === ErrorCode.OK);
+      servedMax = Math.max(servedMax, served.length);
+    }
+    // The first read of a client may also fit into its share of the turn.
+    assert.ok(servedMax <= heavy.length + 8 + 5, `${servedMax} replies in one turn`);
+    const codes = new Set(heavy.flatMap((client) => client.replies().map(({ err }) => err)));
+    assert.deepEqual(codes, new Set([ErrorCode.OK, ErrorCode.OPERATIONTIMEOUT]));
+    assert.deepEqual(
+      light.replies().map(({ err }) => err),
+      new Array(7).fill(ErrorCode.OK),
+    );
   });
 
   it('are dropped when their client disconnects, but its writes are not', (context) => {

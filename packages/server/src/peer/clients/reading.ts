@@ -13,7 +13,8 @@
  * - Too many requests are in progress (`admission.ts`).
  */
 
-import { OpCode } from '@zabra/protocol';
+import { ErrorCode, OpCode } from '@zabra/protocol';
+import { ANY_BYTES } from '../../ops/read-context.ts';
 import { outputBytesMax } from '../api/options.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection } from './client-connection.ts';
@@ -25,6 +26,8 @@ const OUTPUT_HIGH_BYTES = 1 << 20;
 const CHOKED_INPUT_BYTES = 1 << 16;
 /** A ping with its length. No request that causes work fits in so few bytes. */
 const PING_BYTES = 12;
+/** A reply of this size is allowed even when the reads that cannot wait have used their memory. */
+const SMALL_REPLY_BYTES = 1024;
 /** Every operation of a multi is an entry, and takes at least 16 bytes. */
 const MULTI_WORK_PER_BYTE = ENTRY_WORK / 16;
 
@@ -45,6 +48,8 @@ export class Reading {
   readonly #untold = new Set<ClientConnection>();
   /** Not read since `isHeld`. */
   readonly #held = new Set<ClientConnection>();
+  /** The size of all replies in this turn to reads that could not wait. */
+  #urgentBytes = 0;
 
   constructor(server: ServerContext) {
     this.#server = server;
@@ -121,6 +126,20 @@ export class Reading {
     const remedy = 'The client should wait for the read replies before it writes again';
     this.#server.log('warn', 'NIOServerCnxn', `Closing ${connection.address}: ${why}. ${remedy}`);
     connection.closeNow();
+  }
+
+  /** The largest reply to a read that cannot wait. One commit may release those of many clients. */
+  get urgentBytesAllowed(): number {
+    const left = this.#server.headroom.memory.bufferBytesMax - this.#urgentBytes;
+    return Math.floor(Math.min(ANY_BYTES, Math.max(SMALL_REPLY_BYTES, left)));
+  }
+
+  onUrgentReply(connection: ClientConnection, bytes: number, code: number): void {
+    this.#urgentBytes += bytes;
+    if (code !== ErrorCode.OPERATIONTIMEOUT) return;
+    const why = 'the replies to reads between pipelined writes exceed what memory allows';
+    const message = `Refusing a read of ${connection.address}: ${why} (see zabra.memoryLimit)`;
+    this.#server.state.database.onLimit?.('pipeline', connection.remoteHost, message);
   }
 
   /** True, and its reader is paused, when its next request has to wait for its next share. */
@@ -239,6 +258,7 @@ export class Reading {
    */
   readOn(answer: (connection: ClientConnection) => void, isWriting: boolean): void {
     const { ready } = this.#server;
+    this.#urgentBytes = 0;
     // Reading may postpone again: those wait for the next turn.
     if (this.#due.length > 0)
       for (const connection of this.#due.splice(0)) this.#resume(connection);

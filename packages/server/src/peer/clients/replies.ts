@@ -7,6 +7,7 @@
 import { copyBytes, ErrorCode, JuteWriter, OpCode } from '@zabra/protocol';
 import { writeRefusedMulti } from '../../ops/multi-reply.ts';
 import type { CurrentRequest } from '../../ops/request.ts';
+import { ANY_BYTES } from '../../ops/read-context.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { Admission } from './admission.ts';
 import { type ClientConnection, type PendingRequest, ZXID_CURRENT } from './client-connection.ts';
@@ -42,6 +43,7 @@ export class Replies {
     connection: ClientConnection,
     request: CurrentRequest | PendingRequest,
     receivedMs: number,
+    isUrgent = false,
   ): void {
     if (this.#reading.isLeaving(connection)) return;
     const { state, stats } = this.#server;
@@ -58,7 +60,8 @@ export class Replies {
       else connection.reply(request.cxid, state.lastProcessedZxid, code);
     } else {
       const frame = connection.beginReply(request.cxid);
-      const code = state.read(request, connection, connection.bytes);
+      const allowed = isUrgent ? this.#reading.urgentBytesAllowed : ANY_BYTES;
+      const code = state.read(request, connection, connection.bytes, allowed);
       if (code === ErrorCode.MARSHALLINGERROR) stats.malformedRequestCount++;
       bytes = connection.replyBytes(frame);
       if (code === ErrorCode.OK && READS_OF_PATHS.has(opcode)) {
@@ -66,6 +69,7 @@ export class Replies {
       }
       connection.endReply(frame, state.lastProcessedZxid, code);
       stats.activity.onReply(connection, request, bytes);
+      if (isUrgent) this.#reading.onUrgentReply(connection, bytes, code);
     }
     this.#count(connection, request, receivedMs, stats.readLatencyMs);
     this.#reading.charge(connection, bytes + state.discardedBytes + state.readCost * ENTRY_WORK);
@@ -94,7 +98,8 @@ export class Replies {
       const next = connection.queue.peek();
       if (next === undefined || next.isAwaiting) return;
       const isChoked = this.#reading.isChoked(connection);
-      if (isChoked || (next.kind === 'read' && this.#reading.isOverShare(connection))) {
+      const isUrgent = isChoked || (next.kind === 'read' && this.#reading.isOverShare(connection));
+      if (isUrgent) {
         if (!hasAwaiting(connection)) {
           if (!isChoked) this.#reading.defers(connection);
           return;
@@ -112,7 +117,7 @@ export class Replies {
       }
       stats.outstandingRequests--;
       if (next.kind === 'read') {
-        this.read(connection, next, next.receivedMs);
+        this.read(connection, next, next.receivedMs, isUrgent);
         continue;
       }
       this.#writeCanned(next);
