@@ -1,7 +1,6 @@
 /**
- * Supplies the AdminServer's commands with information from outside the server's core logic: system
- * properties, the text of zoo.cfg and the times of snapshot files. Also sets up TLS for the
- * AdminServer.
+ * Supplies the AdminServer's commands with system properties, the text of zoo.cfg and the
+ * timestamps of snapshot files. Also sets up TLS for the AdminServer.
  */
 
 import fs from 'node:fs';

@@ -219,17 +219,17 @@ function addRepairs(program: Command): void {
     )
     .option('--accept-loss', 'With --merge, continue even if transactions may be lost')
     .option('--keep <ids>', 'IDs of the members that remain (default: only this server)')
-    .addOption(repeated('--add <line>', 'Add a member by its server line; may be repeated'))
+    .addOption(repeated('--add <line>', 'Add a member, given as a server.N line; may be repeated'))
     .option('--epoch <number>', 'The new epoch (default: well above all known epochs)')
     .option('--backup <directory>', 'Copy the data files to this directory before recovery')
     .option(
       '--kept <directory>',
-      'Export old data to this directory instead of recovering. A server keeps a copy of its ' +
-        'old data when a leader overwrites client writes on it',
+      'Do not recover. Instead, export to this directory the copy of its data that the server ' +
+        'saved before a leader overwrote client writes',
     )
     .option(
       '--yes <confirmation>',
-      'Skip the prompt; pass the confirmation code printed with the plan',
+      'Apply the plan without a prompt. The value is the confirmation code printed with the plan',
     )
     .allowUnknownOption()
     .action(async (args: string[], options: RecoverCommandOptions) => {

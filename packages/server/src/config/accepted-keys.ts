@@ -10,9 +10,8 @@
  * - `-`: there is no property.
  * - `.`: the name is only a system property, and cannot be set in zoo.cfg.
  *
- * The rule column holds the letter of a parsing rule from `parse-rules.ts`. The next column names
- * an effect, and the value of the key that triggers the effect. `*` stands for any value. The
- * effects are:
+ * The rule column holds the letter of a parsing rule from `parse-rules.ts`. The fourth column names
+ * an effect and the configured value that triggers it (`*` means any value). The effects are:
  * - `none`: the key is ignored silently.
  * - `warn`: the server logs a warning, because the value requests a missing feature.
  * - `refuse`: the server does not start, because ignoring the value would weaken security.

@@ -22,7 +22,7 @@ export class LogFiles {
       return other.path === plan.path && sharesArchives(other, plan);
     });
     if (earlier !== undefined) {
-      appender.warn('another appender writes the same file; its file settings apply here too');
+      appender.warn('another appender writes the same file; using the settings of that appender');
       return earlier;
     }
     const collides = this.#plans.some((other) => sharesArchives(other, plan));

@@ -1,8 +1,8 @@
 /**
  * Builds the system properties for logging from the `ZABRA_LOG*` environment variables, which
- * `bin/zkEnv.sh` sets. Apache's server gets the same settings from its scripts and its class path.
- * Zabra's scripts do not pass the settings as flags in SERVER_JVMFLAGS, because that variable
- * cannot hold a path with white space.
+ * `bin/zkEnv.sh` sets. The script uses separate variables because SERVER_JVMFLAGS cannot hold a
+ * path with white space. Apache's server gets the same settings from its scripts and its class
+ * path.
  */
 
 import fs from 'node:fs';

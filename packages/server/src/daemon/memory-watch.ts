@@ -1,8 +1,8 @@
 /**
  * Measures the memory use of the server process periodically, so that the server can react before
  * memory runs out. Near the memory limit, this code measures more often and forces garbage
- * collections. The collections are forced because V8 does not know how little memory is left. V8
- * alone might free unused buffers too late. Freed memory is then returned to the operating system.
+ * collections. V8 does not know how little memory is left, so it might otherwise free unused
+ * buffers too late. After a collection, the freed memory is returned to the operating system.
  */
 
 import fs from 'node:fs';

@@ -6,7 +6,7 @@
  * immediately. These cases are special:
  * - If the server writes its log messages to files, SIGHUP only reopens those files.
  * - Under `nohup`, SIGHUP never stops the server.
- * - If `zabra ensemble` started the server, the exit of that parent process acts like a signal.
+ * - If `zabra ensemble` started the server, the server also shuts down when that command exits.
  */
 
 import fs from 'node:fs';

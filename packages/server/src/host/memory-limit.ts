@@ -3,9 +3,8 @@
  * (v1 or v2) and of all its ancestors, and uses the smallest. If no cgroup has a limit, the result
  * is the machine's memory.
  *
- * The kernel reports the path of the process's cgroup. In some containers that path is not visible,
- * depending on how the container was created. The container's cgroup is then the root of the cgroup
- * mount.
+ * In some containers, the cgroup path that the kernel reports does not exist under the cgroup
+ * mount. In that case, the root of the mount is the container's own cgroup.
  */
 
 import fs from 'node:fs';

@@ -4,10 +4,9 @@
  * transactions.
  *
  * Such a merge first writes a snapshot, and then gives the data a new history ID. The new ID tells
- * the other members to keep a copy of their old data before they replace it. Suppose that this
- * server started between the two steps, still with the old ID. The other members would then replace
- * their data without keeping a copy. That data might contain the transactions that the merge could
- * not recover.
+ * the other members to keep a copy of their old data before they replace it. If this server started
+ * between the two steps, it would still have the old ID, and the other members would keep no copy.
+ * Their old data might contain the transactions that the merge could not recover.
  *
  * Line 1 of the file is the name of the snapshot, and line 2 is the confirmation code of the merge.
  * Each further line describes one loss.

@@ -1,6 +1,6 @@
 /**
- * Grades measured latencies as good, slow or bad, and describes them. The thresholds for "bad" are
- * well below the values at which a server reacts. This leaves a margin for load.
+ * Grades measured latencies as good, slow or bad, and describes them. To leave a margin for load,
+ * the thresholds for "bad" are well below the latencies at which a server warns or times out.
  * - A disk sync is bad if it takes 100 ms or more. A server warns at one second
  * (`fsync.warningthresholdms`).
  * - A network round trip is bad if it takes half a tick or more. A server disconnects a member that

@@ -27,7 +27,7 @@ export function consoleCommand(): Command {
     .addOption(
       repeated(
         '--admin <scheme:id>',
-        'Show session IDs to this user: sasl:USER or digest:USER:HASH; may be repeated',
+        'User who may see session IDs, as sasl:USER or digest:USER:HASH; may be repeated',
       ),
     )
     .option(
@@ -61,7 +61,7 @@ async function run(servers: string, flags: ConsoleFlags): Promise<void> {
     if (error.syscall !== 'listen' && error.syscall !== 'getaddrinfo') throw error;
     process.exitCode = EXIT_FAILED;
     const reason = error.code === 'EADDRINUSE' ? 'another program uses it' : error.message;
-    throw new Error(`Cannot listen on ${flags.listen}: ${reason}. Choose another with --listen`);
+    throw new Error(`Cannot listen on ${flags.listen}: ${reason}. Use a different --listen`);
   });
   const address = addressText(options, running.port);
   const mode = options.allowsEdits ? 'edits allowed' : 'read-only';

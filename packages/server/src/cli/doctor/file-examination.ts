@@ -107,7 +107,7 @@ export class FileExamination {
     const salvage = new SalvageReader(this.#reader, file, recordBytesMax);
     for (let step = salvage.step(); step !== 'end'; step = salvage.step()) {
       if (step === 'entry' && salvage.isAfterDamage) {
-        return `entries before zxid 0x${zxidToHex(salvage.lastZxid)} are unreadable`;
+        return `some entries before zxid 0x${zxidToHex(salvage.lastZxid)} are unreadable`;
       }
     }
     return null;

@@ -41,7 +41,7 @@ export const FINDING_KINDS = {
     'read the reason, and check that you do not need the key',
   ),
   'KEY-UNKNOWN': warning(
-    'a key is unknown to Zabra, and to Apache ZooKeeper without extensions',
+    'neither Zabra nor a standard Apache ZooKeeper knows this key',
     'correct its spelling, or remove it',
   ),
   'KEY-TWICE': warning(
@@ -49,7 +49,7 @@ export const FINDING_KINDS = {
     'keep one of the lines; only the last one takes effect',
   ),
   'VALUE-LITERAL': warning(
-    'a value is used literally, but looks like shell syntax or a relative path',
+    'a value looks like a relative path, or like shell syntax, which is not expanded',
     'use an absolute path without quotes, and put comments on separate lines',
   ),
   'KEYS-WITHOUT-EFFECT': note('some keys are not needed by Zabra', 'nothing; you can keep them'),
@@ -76,7 +76,7 @@ export const FINDING_KINDS = {
   ),
   'ACL-SCHEME': warning(
     'ACLs use a scheme that this server does not provide',
-    'these entries grant no access except to the super user; change them, or set superDigest',
+    'change these ACL entries, which match no client, or set superDigest for super user access',
   ),
   'TLS-FILES': blocker(
     'keys or certificates cannot be used',
@@ -88,14 +88,14 @@ export const FINDING_KINDS = {
   ),
   'TLS-TRUST': warning(
     'other members will refuse this certificate if they use the same truststore as this server',
-    'trust its CA; allow it for serverAuth and clientAuth; publish its revocation status',
+    'check that its CA is trusted, its usage has serverAuth and clientAuth, and CRL or OCSP works',
   ),
   'ADMIN-OPEN': warning(
     'anyone who reaches the AdminServer may use its snapshot and restore commands',
     'restrict the ACL of the root znode, or set admin.serverAddress=127.0.0.1',
   ),
   'TLS-NAMES': warning(
-    'the quorum certificate does not name the host in the server line of this member',
+    'the quorum certificate is not valid for the host name in the server.N line of this member',
     'reissue it for that host; other members reject it if ssl.quorum.hostnameVerification=true',
   ),
   MYID: blocker('myid and the server list do not agree', 'correct myid or the list'),
@@ -126,7 +126,7 @@ export const FINDING_KINDS = {
   'DISK-SPACE': warning('the disk has little space for new snapshots and logs', 'free some space'),
   'SERVER-RUNS': note(
     'a server is running on this directory',
-    'stop it before you start another; then run the doctor again with --stopped',
+    'stop that server before you start a new one; then run the doctor again with --stopped',
   ),
   'SERVER-STILL-RUNS': blocker(
     'a server is running on this directory although --stopped was given',
@@ -142,7 +142,7 @@ export const FINDING_KINDS = {
   ),
   'HISTORY-REFUSED': blocker(
     'the server will refuse to load these snapshots and logs',
-    'a member repairs itself from the leader; otherwise run zabra recover --merge, or use a backup',
+    'let the leader repair this member; if it cannot, run zabra recover --merge or use a backup',
   ),
   'HISTORY-WITHOUT-SNAPSHOT': blocker(
     'there are logs but no snapshot, as after an upgrade from 3.4',
@@ -166,7 +166,7 @@ export const FINDING_KINDS = {
   ),
   'FILE-DAMAGED': blocker(
     'a log, a snapshot, an epoch file or the file zabra.watermark is damaged',
-    'check the disk; move an old log or snapshot away once a newer snapshot is intact',
+    'check the disk; once a newer intact snapshot exists, move the damaged log or snapshot away',
   ),
   'FILE-UNREAD': warning(
     'a file could not be read, so it was not checked',
@@ -190,10 +190,10 @@ export const FINDING_KINDS = {
   ),
   'LOG-DIGEST': warning(
     'replayed transactions do not match the digests that their leader recorded',
-    'compare the members before this one becomes leader; copy the data from a correct member',
+    'compare the data of all members before this server can lead; copy it from a correct member',
   ),
   'LOG-DIGEST-ENDED': note(
-    'some digests differ, but later ones match again',
+    'some replayed transactions do not match their digests, but later transactions do',
     'nothing: the data is what the leader had',
   ),
   'EPOCH-HIGH': warning(
@@ -201,7 +201,7 @@ export const FINDING_KINDS = {
     'plan a new ensemble',
   ),
   'WATERMARK-VOID': note(
-    'another implementation has written to this directory since Zabra last did',
+    'other software, such as Apache ZooKeeper, has written to this directory since Zabra last ran',
     'nothing: this is expected after a rollback to Apache',
   ),
   'CHANGE-UNFINISHED': note(

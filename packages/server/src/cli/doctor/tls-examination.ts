@@ -76,7 +76,7 @@ function examinePurpose(context: SecureContextOptions, tls: TlsIdentity, finding
   findings.add(
     'CONFIG-WARNING',
     `Clients refuse the certificate of ${subjectOf(own)} (${tls.prefix}keyStore.location): ` +
-      'its extended key usage lacks serverAuth. Issue one that has it',
+      'its extended key usage lacks serverAuth. Issue a certificate with serverAuth',
   );
 }
 

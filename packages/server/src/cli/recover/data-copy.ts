@@ -1,9 +1,9 @@
 /**
  * Copies a server's data files for `zabra recover`. There are two kinds of copies:
  * - Before a recovery changes anything, this code makes a durable backup of the current files.
- * - `zabra recover --kept` exports data that a leader has replaced. When a leader overwrites client
- *   writes on a server, that server keeps its old snapshots and logs under other names. This code
- *   copies those old files into separate data directories.
+ * - `zabra recover --kept` exports data that a leader has replaced. If the leader's data would
+ *   overwrite client writes, a server first saves its old snapshots and logs under other names.
+ *   This code copies the saved files into separate data directories.
  *
  * A copy shares disk blocks with the original if the file system supports that.
  */

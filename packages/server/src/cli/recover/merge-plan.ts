@@ -83,7 +83,7 @@ function assertOneHistory(sources: readonly MergeSource[]): void {
       if (why === null) continue;
       throw new Error(
         `Cannot merge: "${other.place}" and "${one.place}" hold different histories (${why}). ` +
-          'Use only directories of one ensemble that are newer than its last recovery or restore',
+          'All directories must come from the same ensemble, after its last recovery or restore',
       );
     }
   }
@@ -115,8 +115,8 @@ function assertCurrentList(ensemble: EnsembleConfig, { replay }: MergedHistory):
   const [own, newer] = [ensemble, shown].map((config) => makeVerifier(config).voters.join(', '));
   if (own === newer) return;
   throw new Error(
-    `Cannot merge: the voters became ${newer} at ${hex(shown.version)}, but this server's list ` +
-      `has ${own}. Run the merge on a member with the newer list`,
+    `Cannot merge: the voters changed to ${newer} at ${hex(shown.version)}, but this server ` +
+      `still lists ${own}. Run the merge on a member with the newer server list`,
   );
 }
 

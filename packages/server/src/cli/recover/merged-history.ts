@@ -177,7 +177,7 @@ class PathReplay {
       if (leg.proof === 'disputed' && !isConfirmed) {
         losses.push(`A member has transactions ${between} whose commit status is unknown`);
       } else if (!isConfirmed) {
-        notes.push(`Judging only by the order of the files, no transaction is missing ${between}`);
+        notes.push(`No transaction seems to be missing ${between}, based on file order alone`);
       } else if (leg.proof !== 'likely') {
         notes.push(`Digests show that no znode changed ${between}; they do not cover sessions`);
       }

@@ -11,7 +11,7 @@
  *   snapshot, which replaces its history completely.
  * - This server's currentEpoch is higher than that of every lost member. No lost member can
  *   therefore win an election against this server.
- * - Some lost members may restart with the old server list. They cannot form a quorum as long as
+ * - Lost members that restart with the old server list cannot form their own quorum, provided that
  *   most of the lost members stay down.
  */
 

@@ -1,9 +1,9 @@
 /**
  * Parses the options that precede the command: `-server`, `-timeout`, `-r`, `-waitforconnection`
  * and `-client-configuration` (operations.md 4.1). If an option lacks its value, the parser prints
- * a message and stops. The shell then continues with the options parsed so far. Unknown options are
- * skipped with a message. An option may also start with two dashes and have its value after `=`. A
- * command may be given as one quoted argument.
+ * a message, and the shell still starts with the preceding options. Unknown options are skipped
+ * with a message. An option may also be written as `--option` or `--option=value`. A command may be
+ * given as one quoted argument.
  */
 
 import { nearName } from '@zabra/protocol';

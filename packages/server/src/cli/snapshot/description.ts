@@ -64,6 +64,6 @@ function describeDirectory(place: string, say: Say): void {
     const zxids = `from ${hex(firstZxid)} to ${hex(lastZxid)}`;
     say(`You can restore to any zxid ${zxids}, or to any time ${times}`);
   }
-  if (runs.length === 0) say('Only the snapshots can be restored: no log follows them');
+  if (runs.length === 0) say('Only the snapshots can be restored: the backup has no later log');
   if (damage.length > 0) throw new Error(['Damaged:', ...damage].join('\n  '));
 }

@@ -53,7 +53,7 @@ export async function restoreFiles(
     syncPath(directories.snap);
     if (ended > 0) say(`Closed ${counted(ended, 'session')} and deleted their ephemerals`);
     say(`Restored into "${directories.snap}". Repeat this on each member, then start them all`);
-    say(`The new epoch is ${epoch}. It must be the same on all members: use --epoch if it is not`);
+    say(`The new epoch is ${epoch}. If another member gets a different one, use --epoch to match`);
   } finally {
     await lock.release();
     giveToOwner(directories);

@@ -62,7 +62,7 @@ export function snapshotCommand(): Command {
         'To restore a subtree on running servers, pass BACKUP:/path and host:port/path.',
     )
     .option('--epoch <number>', 'The new epoch (default: above all known epochs)', parseCount)
-    .option('--keep-sessions', 'Keep sessions; safe only if nothing was written after the backup')
+    .option('--keep-sessions', 'Restore sessions too; unsafe if there were writes after the backup')
     .option('--yes', 'Confirm a restore to running servers, which deletes znodes not in the backup')
     .action((from: string, to: string, flags: Typed<RestoreFlags>) =>
       run(() => restore(from, to, withParsed(flags), say)),

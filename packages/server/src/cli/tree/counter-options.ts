@@ -6,7 +6,7 @@ import { COUNTER_LIMIT_DEFAULT } from './writing.ts';
 
 export function withCounters(command: Command): Command {
   return command
-    .option('--no-counters', "Do not raise the target's sequence counters to the source's values")
+    .option('--no-counters', 'Do not copy sequence counters (default: raise them to match)')
     .option(
       '--counter-limit <count>',
       'Maximum amount by which to raise a sequence counter',

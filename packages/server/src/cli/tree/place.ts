@@ -1,5 +1,5 @@
 /**
- * Parses a command-line argument that says where a tree of znodes is. Examples:
+ * Parses a command-line argument that gives the location of a tree of znodes. Examples:
  * - `zk1:2181,zk2:2181/app` means the subtree `/app` on those servers.
  * - `/app` means the subtree `/app` on the server at 127.0.0.1:2181.
  * - `backup.yaml:/app` means the subtree `/app` in the export file `backup.yaml`. You can also name

@@ -1,8 +1,8 @@
 /**
  * Maps the environment variables of three common ZooKeeper images (Docker's official image,
  * Bitnami's and Confluent's) to lines of zoo.cfg. If several variables map to the same line, the
- * first variable that is set is used. The official image always sets its variables to default
- * values. Those variables therefore have the lowest priority.
+ * first variable that is set is used. The official image's variables have the lowest priority,
+ * because that image sets them to defaults even if the user does not set them.
  */
 
 import fs from 'node:fs';

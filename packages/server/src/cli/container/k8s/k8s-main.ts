@@ -84,7 +84,7 @@ function addMembershipCommands(program: Command): void {
     .requiredOption('--replicas <count>', 'New number of pods', count)
     .requiredOption('--set <name>', 'Name of the StatefulSet')
     .requiredOption('--domain <name>', 'Domain of the pods: SERVICE.NAMESPACE.svc.cluster.local')
-    .option('--shrink-only', 'Remove voters but add none; use before changing the StatefulSet')
+    .option('--shrink-only', 'Only remove voters; use before resizing the StatefulSet')
     .option('--former-replicas <count>', 'Number of pods before the change', count, 0)
     .option('--members-file <file>', 'Read --former-replicas from this file, if it exists', '')
     .option('--secure-port <port>', 'TLS client port to use if --client-port is 0', count, 2281)
@@ -95,7 +95,7 @@ function addMembershipCommands(program: Command): void {
 /** Server IDs derive from pod ordinals, regardless of the first ordinal. */
 function withFirstOrdinal(command: Command): Command {
   return command.addOption(
-    new Option('--first-ordinal <n>', 'First pod ordinal (.spec.ordinals.start) of the voters')
+    new Option('--first-ordinal <n>', 'Ordinal of the first voter pod (.spec.ordinals.start)')
       .env(FIRST_ORDINAL_VARIABLE)
       .argParser((text) => (text === '' ? 0 : count(text)))
       .default(0),
@@ -106,7 +106,7 @@ function withFirstOrdinal(command: Command): Command {
 function withPod(command: Command): Command {
   return withPorts(withFirstOrdinal(command))
     .option('--members <count>', 'Initial number of voters', count, 3)
-    .option('--member-set <name>', 'StatefulSet of the voters; omit if this pod belongs to it', '')
+    .option('--member-set <name>', 'StatefulSet of the voters (default: that of this pod)', '')
     .option('--first-id <id>', 'Server ID of the pod with ordinal 0', count, 1)
     .addOption(
       new Option('--role <role>', 'Role of this pod')

@@ -1,7 +1,6 @@
 /**
- * Plans the removal of members when a StatefulSet shrinks. It selects the members and their order,
- * and decides whether the next removal is safe, given the members that are serving. This file
- * performs no I/O.
+ * Plans which members to remove when a StatefulSet shrinks, and in which order. A removal is
+ * allowed only if a quorum of the remaining voters is serving. This file performs no I/O.
  */
 
 import { zxidToHex } from '@zabra/protocol';

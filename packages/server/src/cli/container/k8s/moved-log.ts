@@ -1,6 +1,6 @@
 /**
- * Refuses to start a server if the transaction log's directory setting has changed but the log
- * files were not moved. A server that starts without its log loses all transactions after its last
+ * Refuses to start a server if dataLogDir has changed but the transaction log files were not moved
+ * to the new directory. A server that starts without its log loses all transactions after its last
  * snapshot.
  */
 
