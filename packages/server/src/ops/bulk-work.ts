@@ -1,9 +1,8 @@
 /**
- * BulkWork: counts the work of a potentially large operation before the operation runs. Such an
- * operation is atomic and cannot be spread over several event loop turns. The server does not
- * respond while the operation runs, so it warns the other members beforehand (ADR 34). One unit of
- * work is the deletion of one znode, which takes a few microseconds. Ordinary requests are not
- * counted.
+ * BulkWork: estimates how long a large operation will block the server, in units of one znode
+ * deletion (a few microseconds). A large operation is atomic and cannot be spread over several
+ * event loop turns. The server does not respond while the operation runs, so it warns the other
+ * members beforehand (ADR 34). No estimate is made for ordinary requests.
  */
 
 /** The amount of work that makes a turn long: some tens of milliseconds on an idle CPU. */

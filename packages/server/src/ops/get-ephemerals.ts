@@ -1,6 +1,6 @@
 /**
- * getEphemerals (103): lists the session's ephemerals whose paths start with a prefix, which may
- * end within a name. No permission is required (client-protocol.md 10).
+ * getEphemerals (103): lists the session's ephemerals whose paths start with a prefix. The prefix
+ * may end in the middle of a znode name. No permission is required (client-protocol.md 10).
  *
  *   request  prefixPath
  *   reply    paths

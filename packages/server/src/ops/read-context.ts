@@ -160,7 +160,7 @@ export class ReadContext {
     if (bytes > this.#replyBytesMax) {
       const path = printable(nodes.path(ref), LOGGED_PATH_LENGTH_MAX);
       const why = `its ${bytes} bytes exceed zabra.clientOutputBytesMax`;
-      database.onLimit?.('list', path, `Refusing the child list of "${path}": ${why}`);
+      database.onLimit?.('list', path, `Refusing to send the child list of "${path}": ${why}`);
       return ErrorCode.MARSHALLINGERROR;
     }
     if (bytes > this.bytesAllowed) return ErrorCode.OPERATIONTIMEOUT;

@@ -1,8 +1,8 @@
 /**
  * SaslNames: maps a SASL login to an identity. The first matching rule of `security.auth_to_local`
  * gives the user name. The host and the realm are appended, unless the configuration says to remove
- * them. A name that no rule matches is left unchanged. Users of other realms therefore never get
- * the identity of a local user.
+ * them. A name that no rule matches is left unchanged. A user from an unmapped realm therefore
+ * never gets the identity of a local user.
  */
 
 export interface Principal {

@@ -1,7 +1,7 @@
 /**
  * Defines the options that the replicated state receives at construction: the switches that
- * ZooKeeper reads from system properties, and the cryptographic functions that this layer may not
- * import.
+ * ZooKeeper reads from system properties, and the cryptographic functions that this layer is not
+ * allowed to import itself.
  */
 
 import type { PathHash } from '../tree/path-hash.ts';

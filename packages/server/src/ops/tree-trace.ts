@@ -1,7 +1,8 @@
 /**
  * Lets a learner check whether the leader's snapshot comes from the same history as the learner's
- * own tree. The learner may have to discard its tree first, to free memory. So before the tree is
- * discarded, this code stores an 8-byte summary of each znode's creation zxid and creation time.
+ * own tree. To make room for that snapshot, the learner may have to discard its own tree. So that
+ * the check remains possible, this class keeps an 8-byte summary of each znode's creation zxid and
+ * creation time.
  */
 
 import { zxidHi, zxidLo } from '@zabra/protocol';

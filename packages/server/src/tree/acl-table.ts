@@ -72,7 +72,7 @@ export class AclTable {
   release(id: number): void {
     if (id === ACL_ID_OPEN) return;
     const count = (this.#counts[id] as number) - 1;
-    assert(count >= 0, `Cannot release ACL ${id}: no znode has it`);
+    assert(count >= 0, `Cannot release ACL ${id}: no znode refers to it`);
     this.#counts[id] = count;
     if (count === 0) this.#drop(id);
   }

@@ -7,8 +7,8 @@
  * the same way for every seed. A client could choose the next four bytes to cancel that change, and
  * so produce a collision.
  *
- * Using two bytes costs 5 ns for a 30-byte path. For comparison, a lookup among a million znodes
- * takes at least 250 ns.
+ * Using two bytes per step costs 5 ns for a 30-byte path. For comparison, a lookup among a million
+ * znodes takes at least 250 ns.
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
  * StateStream: incrementally serializes the replicated state into a snapshot body
  * (storage-and-config.md 5.1, items 2 to 5). The output shows the state at the time when the stream
- * was created. The stream is used for snapshot files and for learners that are too far behind.
- * Sessions and the ACL table are small and are copied up front; znodes are read through a
+ * was created. The stream is used for snapshot files and for learners that are too far behind for a
+ * DIFF. Sessions and the ACL table are small and are copied up front; znodes are read through a
  * `TreeReader`. The caller writes the header and trailer.
  */
 

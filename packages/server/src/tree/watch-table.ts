@@ -1,9 +1,9 @@
 /**
  * WatchTable: records which watcher watches which path in which mode (client-protocol.md 11; it
- * combines ZooKeeper's two `WatchManager`s). A path is any string, whether or not the znode exists,
- * and "" differs from "/". A watcher is a connection number, and its watches are removed with the
- * connection. When a change triggers watches, this class only selects the watchers to notify. Other
- * code encodes the event and checks permissions.
+ * combines ZooKeeper's two `WatchManager`s). Any string can be watched, even if no such znode
+ * exists; "" and "/" are different paths. A watcher is identified by its connection number, and its
+ * watches are removed when the connection closes. When a change triggers watches, this class only
+ * selects the watchers to notify. Other code encodes the event and checks permissions.
  *
  * Every client may watch every znode, so watches are stored in a compact form (ADR 4). The first
  * watch on a path takes about 39 bytes plus the path, and each further watch takes about 25 bytes.

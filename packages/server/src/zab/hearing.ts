@@ -1,8 +1,9 @@
 /**
- * Measures how long a learner was paused. The leader extends the sessions of that learner's clients
- * by the same time. A learner reports client activity in its replies to PINGs, so late replies mean
- * late activity reports. The leader therefore takes the delay of these replies as the length of the
- * pause. Pauses of the leader itself are not counted (`MemberPace.lostMs`).
+ * Measures how long a learner was paused. The leader extends the session deadlines of that
+ * learner's clients by the length of the pause. A learner reports client activity in its replies to
+ * PINGs, so late replies mean late activity reports. The leader therefore takes the delay of these
+ * replies as the length of the pause. Pauses of the leader itself are not counted
+ * (`MemberPace.lostMs`).
  */
 
 /**

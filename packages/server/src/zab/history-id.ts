@@ -1,5 +1,5 @@
 /**
- * Creates history IDs, which tell apart unrelated transaction logs that use the same zxids. Zxids
+ * Creates history IDs, which distinguish unrelated transaction logs that use the same zxids. Zxids
  * can repeat because every new ensemble starts at epoch 1. An ensemble that was restored by `zabra
  * recover` may also reuse zxids. An ID of 0 means unknown.
  */

@@ -1,7 +1,8 @@
 /**
- * Defines the transaction that records that a session has moved away from a learner (ADR 40). It is
- * an ordinary error transaction of that session, with the code SESSIONMOVED and an xid that clients
- * do not use for requests. It changes no data, and Apache ZooKeeper can read it.
+ * Defines the transaction that the leader logs when a session moves from a learner to another
+ * server (ADR 40). It is an ordinary error transaction of that session, with the code SESSIONMOVED
+ * and an xid that clients do not use for requests. It changes no data, and Apache ZooKeeper can
+ * read it.
  */
 
 import { ErrorCode, OpCode, Xid } from '@zabra/protocol';

@@ -3,9 +3,9 @@
  * their election votes.
  *
  * New servers and servers that lost their disks have no data, but they can form a majority. These
- * servers must not start an empty ensemble while another member has data. However, they might not
- * hear from that member until after they have started one. In that case, if no client has written
- * to the new ensemble yet, they abandon it and copy that member's data.
+ * servers must not start an empty ensemble while another member has data. However, they might hear
+ * from the member with data only after the empty ensemble has started. If no client has written to
+ * the new ensemble yet, its servers then abandon it and copy that member's data.
  */
 
 import { epochOf, ServerState, SID_NONE, ZXID_NONE } from '@zabra/protocol';

@@ -6,8 +6,9 @@
  *
  * - `ZabHost.verifiers` and `ensemble` reflect a change immediately.
  * - A member must never forget a reconfiguration that it has acknowledged, because elections depend
- * on it. When `onProposed`, `onNewLeader` or `onEpoch` brings a new configuration, the server
- * writes it to disk before it calls `onStored` or `onSynced`, which send the acknowledgements.
+ * on it. `onProposed`, `onNewLeader` and `onEpoch` may deliver a new configuration. The server
+ * writes that configuration to disk first. Only then does it call `onStored` or `onSynced`, which
+ * send the acknowledgements.
  * - A method returns a string if the new configuration changes this server's role or its leader.
  * The server must then stop leading or following. The string describes the reason.
  */

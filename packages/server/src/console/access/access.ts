@@ -1,7 +1,7 @@
 /**
  * Access: a visitor's view of the live tree during one request. The servers check each operation
- * against the visitor's session, but that session also has the console's address and certificate.
- * This class therefore checks each ACL again, without those two identities (ADR 41).
+ * against the visitor's session, but that session also has the console's `ip` and `x509`
+ * identities. This class therefore checks each ACL again, without these two identities (ADR 41).
  */
 
 import { createHmac, randomBytes } from 'node:crypto';

@@ -1,6 +1,7 @@
 /**
- * Decides which paths from outside the tree, such as those in a four-letter word or in the history,
- * a visitor may see. A path reveals the names in it, so each of its znodes must be readable.
+ * Decides whether a visitor may see a path that was not read from the live tree, such as a path in
+ * the output of a four-letter word or in the history. A path reveals the names of znodes, so the
+ * visitor must be able to read every znode along the path.
  */
 
 import { validatePath } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * Keeps one ZooKeeper session for each visitor who has signed in, and one that all other visitors
- * share. None of them uses the console's own login. Idle sessions are closed.
+ * Keeps one ZooKeeper session for each visitor who has signed in, and one shared session for all
+ * anonymous visitors. No session uses the console's own login. Idle sessions are closed.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -53,7 +53,7 @@ export class Visitors {
     }
     const count = this.#byKey.size - Number(this.#byKey.has(ANONYMOUS)) + this.#openingCount;
     if (count >= SIGNED_IN_MAX) {
-      const remedy = 'Try again after one has signed out or been idle for 30 minutes';
+      const remedy = 'Try again after a visitor has signed out or been idle for 30 minutes';
       throw new Refusal('busy', `Cannot sign in: there are ${SIGNED_IN_MAX} visitors. ${remedy}`);
     }
     const client = this.#open(login);

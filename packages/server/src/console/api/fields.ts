@@ -22,7 +22,7 @@ export class Fields {
   texts(name: string): readonly string[] {
     const value = this.#values[name];
     const isList = Array.isArray(value) && value.every((one) => typeof one === 'string');
-    return isList ? value : refuse(name, 'a list of texts');
+    return isList ? value : refuse(name, 'a list of strings');
   }
 
   flag(name: string): boolean {

@@ -1,4 +1,7 @@
-/** Reports the busiest clients and paths as `zabra top` does, without paths that are protected. */
+/**
+ * Reports the busiest clients and paths as `zabra top` does. Omits paths that the visitor may not
+ * see.
+ */
 
 import type { PathRow } from '../../peer/view/activity-report.ts';
 import { mergeActivity } from '../../remote/ensemble-activity.ts';

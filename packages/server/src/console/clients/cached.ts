@@ -1,4 +1,7 @@
-/** Shares one recent result among all visitors, so that more pages cause no more requests. */
+/**
+ * Caches a recent result for all visitors, so that the number of requests to the servers does not
+ * grow with the number of open browser tabs.
+ */
 
 export class Cached<Value> {
   readonly #lifetimeMs: number;

@@ -116,7 +116,7 @@ export class Monitor {
   async #readEvents({ place, version }: MemberState): Promise<void> {
     const address = addressOf(place);
     if (version !== null && !version.includes('zabra')) {
-      this.#silence.set(address, 'they need Zabra, and this is Apache ZooKeeper');
+      this.#silence.set(address, 'these reports need Zabra, but it runs Apache ZooKeeper');
       return;
     }
     // A member without a leader has no version. Apache's would log a warning for each attempt.

@@ -1,6 +1,6 @@
 /**
- * Collects the events of an ensemble. Zabra's members report their own events with the causes. For
- * all members, the console also records the changes of role that it sees between two polls.
+ * Collects the events of an ensemble. Members that run Zabra report their own events and the cause
+ * of each. The console also records an event when any member's role changes between two polls.
  */
 
 import { epochOf } from '@zabra/protocol';

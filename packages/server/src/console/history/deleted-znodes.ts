@@ -1,7 +1,7 @@
 /**
  * Collects the znodes that one recursive deletion removed, each in its last state. Clients delete a
- * subtree from its leaves up, while others may still write to it, so no single moment has all of
- * them as they should come back.
+ * subtree from its leaves up, while other clients may still write to it. The state to restore may
+ * therefore never have existed at a single point in time.
  */
 
 import type { TreeSource, Znode } from '../../subtree/znode.ts';

@@ -1,4 +1,7 @@
-/** Counts how many znodes a session deleted below a znode just before it deleted that znode. */
+/**
+ * Measures recursive deletions: for each deleted znode, counts the descendants that the same
+ * session deleted just before.
+ */
 
 import { lineageOf } from '../api/paths.ts';
 

@@ -1,6 +1,6 @@
 /**
  * The child process that answers one question about the history. It loads a whole snapshot, so it
- * runs apart from the console, at a low priority, and its memory is returned when it exits.
+ * runs separately from the console and at a low priority. Its memory is freed when it exits.
  */
 
 import fs from 'node:fs';
@@ -59,7 +59,7 @@ async function answer({
   const reach =
     span === null
       ? 'The log has no transactions'
-      : `The log reaches from ${timeText(span[0])} to ${timeText(span[1])}`;
+      : `The log covers the time from ${timeText(span[0])} to ${timeText(span[1])}`;
   return {
     rows: rows.map((row, index) => ({ ...row, user: users[index] ?? null })),
     older,

@@ -22,7 +22,7 @@ const CHECKS_AT_ONCE = 100;
 const SESSIONS_MAX = 10_000;
 const OUTDATED =
   'Some znodes were deleted, or their ACL was changed, after the end of the history. Only a ' +
-  'super user can see them before the history has caught up';
+  'super user can see these znodes until the history has caught up';
 
 export class History {
   readonly #source: HistorySource;

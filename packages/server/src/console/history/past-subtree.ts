@@ -1,6 +1,6 @@
 /**
- * Observes a replay of the history, and exports a subtree for a restore: either its state before
- * one transaction, or the znodes that were deleted together with its root.
+ * Observes a replay of the history, and exports a subtree for a restore: either the subtree's state
+ * before a given transaction, or the znodes that were deleted together with the subtree's root.
  */
 
 import { hex } from '../../offline/archive/manifest.ts';
@@ -107,7 +107,7 @@ export class PastSubtree implements ReplayObserver {
     if (this.#yaml === null)
       this.#refuse(`the history has no exact state before ${hex(beforeZxid)}`);
     for (const [path, zxid] of this.#paths) {
-      if (this.#permissions.isProtectedSince(path, zxid)) throw forbidden('read a part of', root);
+      if (this.#permissions.isProtectedSince(path, zxid)) throw forbidden('read a znode in', root);
     }
     const { tree } = (this.#state as ReplicatedState).database;
     const survivors = survivorsOf(tree, [...this.#paths.keys()], root);
@@ -150,7 +150,7 @@ export class PastSubtree implements ReplayObserver {
       this.#refuse(`it is ephemeral, or ${hex(beforeZxid)} did not delete it`);
     }
     for (const [path, { zxid, isReadable }] of this.#deleted.byPath) {
-      if (!isReadable) throw forbidden('read a part of', root);
+      if (!isReadable) throw forbidden('read a znode in', root);
       this.#paths.set(path, zxid);
     }
     const isNearGap = this.#deleted.firstMs - (this.#resumedMs ?? 0) <= PAUSE_MS_MAX;
@@ -166,7 +166,7 @@ export class PastSubtree implements ReplayObserver {
     nodes.forEachInSubtree(top, (ref) => {
       const path = nodes.path(ref) || '/';
       if (root === '/' && isWithin(path, '/zookeeper')) return;
-      if (!this.#permissions.isReadable(tree, path)) throw forbidden('read a part of', root);
+      if (!this.#permissions.isReadable(tree, path)) throw forbidden('read a znode in', root);
       if (this.#paths.set(path, beforeZxid).size > TRANSFER_COUNT_MAX) throw tooLarge();
     });
     return new StoredTree(tree);

@@ -2,8 +2,8 @@
  * Decides whether a request may reach the console at all: its Host and Origin must be the
  * console's own, and it must carry the token (ADR 41).
  *
- * Browsers send a cookie to every port of a host, so the cookie opens only the files of the page.
- * The data routes require the token itself in a header.
+ * Browsers send a cookie to every port of a host, so the console's cookie grants access only to the
+ * page's static files. The data routes require the token itself in a header.
  */
 
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
@@ -36,7 +36,7 @@ export class Gate {
   /** Returns why the request is refused, or null. */
   whyForeign({ host = '', origin }: IncomingHttpHeaders): string | null {
     const own = this.#originOf(host);
-    if (own === null) return 'its Host header is not an address of this console. Set --url to it';
+    if (own === null) return 'its Host header is unknown. To allow that address, pass it as --url';
     return origin === undefined || origin === own ? null : 'it comes from another site';
   }
 

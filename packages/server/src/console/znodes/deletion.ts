@@ -1,6 +1,6 @@
 /**
- * Deletes a subtree in two steps. The first counts the znodes and checks all permissions. The
- * second repeats that, and deletes only if it finds the same znodes.
+ * Deletes a subtree in two steps. The first step counts the znodes and checks all permissions. The
+ * second step counts and checks again, and deletes only if it finds the same znodes.
  */
 
 import { createHash } from 'node:crypto';

@@ -18,7 +18,7 @@ export interface Seen {
 
 export function refuseSystem(path: string): void {
   if (!isWithin(path, '/zookeeper')) return;
-  throw new Refusal('forbidden', `Cannot change "${path}": it belongs to the servers`);
+  throw new Refusal('forbidden', `Cannot change "${path}": the servers manage this znode`);
 }
 
 export async function createZnode(

@@ -1,4 +1,7 @@
-/** Checks the visitor's permission for each change of a copy before it passes the change on. */
+/**
+ * Wraps the destination of an import or restore, and checks the visitor's permission before each
+ * write.
+ */
 
 import { type Acl, Perms } from '@zabra/client';
 import { aclKey, isPublic, OPEN_KEY } from '../../subtree/comparison.ts';
@@ -68,7 +71,7 @@ export class GuardedTarget implements TreeTarget {
   async #validate(path: string, acl: readonly Acl[]): Promise<void> {
     if (this.#valid.has(aclKey(acl))) return;
     if (!isPublic(acl) && this.#access.grants.ids.length === 0) {
-      const reason = 'without a login, it would be open to everyone for a while. Sign in';
+      const reason = 'without a login, its temporary ACL would be open to everyone. Sign in';
       throw new Refusal('forbidden', `Cannot write the protected znode "${path}": ${reason}`);
     }
     await new TreeWriter(this.#access.client).checkAcl(path, acl);

@@ -72,7 +72,7 @@ export async function importSubtree(access: Access, wish: Import, job: Job): Pro
     if (wish.isDryRun) return { ...planned, examples };
     const copying = copy(access, from, path, writer, job.uninterruptible());
     const copied = await copying.catch((error: unknown) => {
-      const remedy = 'A part may have been written. Remove the cause, and repeat the operation';
+      const remedy = 'Some znodes may have been written. Fix the problem, and try again';
       throw new Refusal('failed', `${refusalOf(error).message}. ${remedy}`);
     });
     return { ...copied, examples: [] };

@@ -1,4 +1,7 @@
-/** Gives exports and imports a live tree that refuses what the visitor may not read. */
+/**
+ * Provides the view of the live tree that exports and imports use. A read fails if the visitor
+ * lacks permission.
+ */
 
 import { Perms } from '@zabra/client';
 import { counted, sizeText } from '../../host/amount-text.ts';

@@ -1,4 +1,4 @@
-/** Converts between the fragment of the page's address and a view with its znode path. */
+/** Parses and builds the URL fragment, which holds the current view and znode path. */
 
 import { useEffect, useState } from 'preact/hooks';
 

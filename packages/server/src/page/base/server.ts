@@ -1,4 +1,7 @@
-/** Calls the data routes of the console's server, with the token and the visitor's key. */
+/**
+ * Calls the data routes of the console's server, sending the console's access token and the key
+ * that identifies the visitor.
+ */
 
 import type { Api, ErrorKind, ReplyLine, RouteName } from '../../console/api/shapes.ts';
 

@@ -86,7 +86,7 @@ function Change({ root, row, allowsEdits }: RowProps) {
         {allowsEdits &&
           root !== row.path &&
           root !== '/' &&
-          restore(root, `Restore all of ${root} to before this`)}
+          restore(root, `Restore all of ${root} to before this change`)}
         <small>
           Transaction <code>{row.zxid}</code>
         </small>

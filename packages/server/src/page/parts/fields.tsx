@@ -1,4 +1,4 @@
-/** Labelled form fields, and a form of one line that opens a znode path. */
+/** Labelled form fields, and a one-line form that navigates to a znode path. */
 
 import { useState } from 'preact/hooks';
 import { linkTo, type View } from '../base/links.ts';

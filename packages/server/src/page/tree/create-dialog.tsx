@@ -1,4 +1,7 @@
-/** Creates a persistent child. Its ACL starts as a copy of the parent's, so it is not left open. */
+/**
+ * Creates a persistent child znode. The ACL defaults to the parent's ACL, so that the child is not
+ * left unprotected by accident.
+ */
 
 import { useState } from 'preact/hooks';
 import { childOf } from '../../console/api/paths.ts';

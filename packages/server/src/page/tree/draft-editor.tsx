@@ -1,4 +1,6 @@
-/** The fields for a znode's new data. The text is sent as typed, and JSON is never converted. */
+/**
+ * The form fields for a znode's new data. The text is sent exactly as typed, even if it is JSON.
+ */
 
 import type { Draft } from '../../console/api/shapes.ts';
 import { hexRows } from '../base/format.ts';

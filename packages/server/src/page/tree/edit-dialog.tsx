@@ -1,6 +1,7 @@
 /**
- * Edits the data of a znode: type, review the difference, save. After a conflict, the draft is
- * kept, and the visitor sees the other change before deciding to replace it.
+ * Edits the data of a znode, and shows the difference before saving. If another client has changed
+ * the znode meanwhile, the draft is kept, and the visitor sees that change before deciding whether
+ * to overwrite it.
  */
 
 import { useState } from 'preact/hooks';

@@ -1,4 +1,7 @@
-/** The Tree view: one znode, next to its children or, if it has none, its siblings. */
+/**
+ * The Tree view: shows one znode and a list of its children. For a leaf znode, it lists the
+ * siblings instead.
+ */
 
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { lineageOf, parentOf } from '../../console/api/paths.ts';

@@ -96,7 +96,7 @@ export class Authentication {
     const { token, userName, failure } = answer;
     if (failure !== null) return this.#onSaslFailed(connection, `SASL GSSAPI (${failure})`);
     if (connection.identities.some(({ scheme }) => scheme === SASL_SCHEME)) {
-      return this.#onSaslFailed(connection, 'SASL GSSAPI (the connection has logged in already)');
+      return this.#onSaslFailed(connection, 'SASL GSSAPI (already logged in)');
     }
     const { kerberos } = this.#config;
     if (userName === null || kerberos === null) return { code: ErrorCode.OK, token };

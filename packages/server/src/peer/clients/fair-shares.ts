@@ -9,9 +9,9 @@
  * a virtual clock, which advances by at most one share per turn.
  * - If a connection's counter is at most one share ahead of the clock, the connection is served
  * immediately.
- * - The other connections wait until the end of a turn, and are then served lowest counter first.
- * Each turn has a work budget that limits how many are served. At least one waiting connection is
- * served in every turn.
+ * - Connections that are further ahead wait until the end of a turn, and are then served lowest
+ * counter first. Each turn has a work budget that limits how many are served. At least one waiting
+ * connection is served in every turn.
  */
 
 /** Work that one connection may cause in a turn without waiting; about a millisecond. */

@@ -7,9 +7,10 @@
  * which sessions have moved between servers, so this server closes a connection if its session may
  * have moved.
  *
- * After a planned transfer, all transactions of the old leader are committed. After the loss of a
- * leader, the server must apply transactions that may still be discarded. The resulting replies and
- * watch events stay in the output buffers until the new leader has committed these transactions.
+ * After a planned transfer, all transactions of the old leader are committed. After a leader fails,
+ * the server must apply uncommitted transactions, which the new leader may discard. The resulting
+ * replies and watch events stay in the output buffers until the new leader has committed these
+ * transactions.
  *
  * - `begin` pauses the connections. If a transfer is cancelled, `goOn` resumes them.
  * - `keep` and `keepThroughElection` leave the connections open and paused when this server stops

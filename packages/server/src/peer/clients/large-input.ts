@@ -1,7 +1,7 @@
 /**
- * Limits the total memory that large requests use (ADR 33). A request counts from the arrival of
- * its first bytes until its reply. The server reserves memory for the whole frame of a large
- * request before it reads the rest of that request.
+ * Limits the total memory that large requests use (ADR 33). A request counts towards the limit from
+ * the arrival of its first bytes until it is answered. The server reserves memory for the whole
+ * frame of a large request before it reads the rest of that request.
  */
 
 import type { ClientConnection } from './client-connection.ts';

@@ -1,8 +1,8 @@
 /**
  * Holds the connections whose ConnectRequest arrived just after this server stopped leading or
  * following. The server usually leads or follows again soon. A disconnected client would pause
- * before it reconnects, so a short wait is better for the client. Zabra closes a waiting connection
- * after a timeout. Apache ZooKeeper closes such connections immediately.
+ * before it reconnects, so a short wait is better for the client. Zabra closes the connection only
+ * after a timeout, whereas Apache ZooKeeper closes it immediately.
  */
 
 import { type ConnectRequest, copyBytes } from '@zabra/protocol';

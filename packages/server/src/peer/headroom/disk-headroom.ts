@@ -1,7 +1,7 @@
 /**
  * Computes how much this server may still write to disk (ADR 33). The process exits if it cannot
  * write to the transaction log. The server therefore keeps a reserve of free space, plus space for
- * snapshots. As the reserve is used up, the server refuses more classes of write requests.
+ * snapshots. The less of the reserve is left, the more kinds of write request the server refuses.
  */
 
 import { Demand } from '../../ops/demand.ts';

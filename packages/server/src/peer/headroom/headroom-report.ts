@@ -1,7 +1,7 @@
 /**
  * HeadroomReport: decides when a follower reports its headroom (remaining memory and disk capacity)
- * to the leader. A new report is sent whenever the last report no longer describes the follower's
- * state.
+ * to the leader. A new report is sent when the kinds of write that the follower refuses have
+ * changed, or when its headroom differs significantly from the leader's estimate.
  */
 
 import type { Headroom } from './headroom.ts';

@@ -4,8 +4,8 @@
  * capacity), and the leader decides for the ensemble.
  *
  * A member measures its headroom at regular intervals. It also keeps a running estimate of the
- * bytes that transactions add, called the cost. If the cost rises by a certain fraction of the
- * headroom, the member measures again early.
+ * bytes that transactions add, called the cost. If the cost since the last measurement reaches a
+ * certain fraction of the headroom, the member measures again without waiting for the interval.
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
  * Computes how much more data and how many more watches this server can hold in memory (ADR 33).
  * Data and watches are counted against a capacity. The capacity is the memory limit minus the
- * memory needed for the runtime, buffers and snapshots. This count misses some memory, so the
- * server also checks the size of its process.
+ * memory needed for the runtime, buffers and snapshots. This accounting does not cover all memory
+ * in use, so the server also checks the resident size of its process.
  */
 
 import { Demand } from '../../ops/demand.ts';

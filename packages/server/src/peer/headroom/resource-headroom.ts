@@ -1,7 +1,7 @@
 /**
  * Provides the base class for tracking scarce memory and disk space (ADR 33). It holds the headroom
- * (remaining capacity), derives a level of scarcity from it with hysteresis, and logs a line when
- * the level changes.
+ * (remaining capacity), maps the headroom to a severity level (with hysteresis), and logs each
+ * change of level.
  */
 
 import type { LogLevel } from '../api/ready.ts';

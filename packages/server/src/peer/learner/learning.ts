@@ -323,7 +323,7 @@ export class Learning extends RoleHost implements LearnerHost {
     this.log(
       'info',
       'Learner',
-      `Serving clients in epoch ${epoch}; last transaction is of epoch ${seen}`,
+      `Serving clients in epoch ${epoch}; the last transaction is from epoch ${seen}`,
     );
   }
 

@@ -63,7 +63,7 @@ export class StateCheck implements LearnerStateCheck {
     }
     if (gap === null) return null;
     this.#isProbing = true;
-    return `transactions after 0x${zxidToHex(gap.afterZxid)} may be missing here`;
+    return `transactions after 0x${zxidToHex(gap.afterZxid)} may be missing on this server`;
   }
 
   onSnapshotAnnounced(testimony: Testimony | null): void {

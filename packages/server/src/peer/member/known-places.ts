@@ -1,9 +1,9 @@
 /**
- * Records the election addresses of each member, to recognize servers that belong to a different
- * ensemble. A server from another ensemble may connect by mistake. Its votes carry its
- * configuration, and the receiver of a vote may adopt that configuration. This server could thus
- * end up in the wrong ensemble. The server ID is not enough to recognize a foreign server, because
- * most ensembles number their servers from 1.
+ * Records the election addresses of each member, to recognize a foreign server: one that belongs to
+ * another ensemble and connects by mistake. A vote carries the sender's configuration, and the
+ * receiver may adopt that configuration. A foreign vote could thus move this server into the wrong
+ * ensemble. The server ID is not enough to recognize a foreign server, because most ensembles
+ * number their servers from 1.
  *
  * Addresses from earlier configurations are kept. A member that missed a reconfiguration still uses
  * and announces its old addresses.

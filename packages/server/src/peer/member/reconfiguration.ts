@@ -6,7 +6,7 @@
  * A server must never forget a configuration that it has acknowledged. It therefore acknowledges
  * nothing while a configuration file is being written (see `hold`). If the server cannot store a
  * proposed configuration, it exits. If it cannot store a committed configuration, it only logs an
- * error. Any other member can send a committed configuration again.
+ * error, because it can get that configuration again from any other member.
  */
 
 import { utf8Encode } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
  * Reports the busiest hosts, clients and paths of one server, based on a sample of recent requests.
  * The four-letter words `topc` and `topp` return this report as JSON. The report contains no part
- * of any session ID. The session IDs of one server are similar, so a client could combine such a
- * part with its own ID to guess a whole session ID.
+ * of any session ID. The session IDs of one server are similar, so a client that saw part of
+ * another session's ID could guess the remainder from its own ID.
  */
 
 import { formatHostPort, type Id, opName, printable } from '@zabra/protocol';

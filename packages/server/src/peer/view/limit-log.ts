@@ -1,8 +1,8 @@
 /**
  * Logs rate-limited warnings when clients reach limits. A client could cause a warning with every
  * request, and for any number of paths. The server therefore warns about each subject (such as a
- * path) only once per interval. It also caps the number of subjects for each kind of warning. After
- * warnings were suppressed, the next warning of the same kind reports their number.
+ * path) only once per interval. It also caps the number of subjects for each kind of warning. The
+ * next warning that is logged reports how many warnings of its kind were suppressed.
  */
 
 const SUBJECTS_MAX = 10;

@@ -2,8 +2,8 @@
  * Tracks how close the data is to its limits, such as quotas and the maximum of sequence counters.
  * The results appear in the server log and the metrics. The leader logs a warning when a write
  * request reaches a limit. In addition, every server periodically checks sequence counters and the
- * sizes of child lists. A server thus reports these two limits even after a restart, or when the
- * leader is an Apache server.
+ * sizes of child lists. A server thus warns about counters and child lists even after a restart, or
+ * when the leader is an Apache server.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

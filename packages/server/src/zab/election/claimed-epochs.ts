@@ -1,7 +1,7 @@
 /**
  * Records the epoch that each server reported when it last voted for itself (quorum-protocol.md
  * 3.1). Once a leader has a quorum, no member of its ensemble can have data from a later epoch than
- * the leader. If a server reported a later epoch, the leader thus knows that the server or its disk
+ * the leader. A later epoch therefore tells the leader that the reporting server, or its disk,
  * comes from another ensemble.
  */
 

@@ -2,7 +2,7 @@
  * Prevents a voter with an empty disk from deciding an election before it has heard from all other
  * voters (ADR 11). Such a voter may have lost committed transactions together with its previous
  * disk. These transactions might survive on just one other server, and that server might be down.
- * The voter could then help to elect a leader that lacks the transactions.
+ * The empty voter could then help to elect a leader that lacks the transactions.
  *
  * To prevent this, the voter counts incoming votes only after every voter has voted in the same
  * round. As an exception, a vote that names an existing leader is counted immediately.

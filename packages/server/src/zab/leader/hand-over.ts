@@ -15,8 +15,8 @@
  *
  * A leader that is running out of zxids transfers leadership to itself.
  *
- * Apache followers do not support transfers. A leader with an Apache follower only commits its
- * outstanding proposals and closes the connections.
+ * Apache followers do not support transfers. If any follower runs Apache ZooKeeper, the leader just
+ * commits its outstanding proposals and closes its learner connections.
  */
 
 import { copyBytes } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
  * Decides when the leader starts a new epoch because a member cannot accept the current epoch. This
  * happens if the member has already accepted a later epoch from a candidate that never became
- * leader. The leader starts the new epoch once members in this state have tried to join for longer
- * than initLimit.
+ * leader. The leader first waits for initLimit, counted from the first time that a member with a
+ * later epoch connects. The next such connection then triggers the new epoch.
  */
 
 export class OutgrownMembers {

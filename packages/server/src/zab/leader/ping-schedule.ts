@@ -1,7 +1,7 @@
 /**
  * Decides when a leader sends PINGs and when it checks that it still has a quorum
  * (quorum-protocol.md 9 and 18). The quorum is checked once per tick. Apache learners get a PING
- * twice per tick, and Zabra learners may get more, so that failures are detected sooner
+ * twice per tick. Zabra learners may get PINGs more often, so that failures are detected sooner
  * (`heartbeat.ts`).
  */
 
