@@ -1,7 +1,7 @@
 /**
- * Defines how the arguments and options of each client method are validated. Paths are validated in
- * `arguments.ts` instead. The rules are lenient: they accept loosely typed values, and reject a
- * call only if it would do something that the caller did not intend.
+ * Defines how the arguments and options of each client method are validated. Paths are the
+ * exception: `arguments.ts` validates them. The rules are lenient: they accept loosely typed
+ * values, and reject a call only if it would do something that the caller did not intend.
  */
 
 import type { Acl } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
  * Validates and converts the operations of a multi or a multiRead. If an operation is invalid, the
- * error includes its position in the list, as it does when a server rejects an operation.
+ * error gives the operation's position in the list. Errors from the server use the same form.
  */
 
 import { convert, fieldsOf, listOf, OPERATION, type Rule } from '../session/value-rules.ts';

@@ -1,7 +1,7 @@
 /**
  * SaslRunner calls the SASL mechanism that the application supplied, whenever the session state
- * machine needs the next token. Each connection has its own SASL exchange. SaslRunner waits for any
- * running call to finish before it disposes of an exchange.
+ * machine needs the next token. Each connection has its own SASL exchange. If a call to the
+ * mechanism is still running, SaslRunner waits for that call before it disposes of the exchange.
  */
 
 import type { SaslStep, SaslStepResult } from '../session/session-ready.ts';

@@ -1,8 +1,8 @@
 /**
  * Backlog caches the sorted item names of a queue. With this cache, a consumer does not have to
- * list a long queue again for every item. Backlog sets no watch to update the cache. It reads from
- * the Stat of the queue's znode how many items were added, and derives the names of the new items
- * from their sequence numbers.
+ * list a long queue again for every item. Backlog sets no watch to update the cache. Instead, it
+ * uses the Stat of the queue's znode to count the items that were added. Items are numbered
+ * consecutively, so the count gives the names of the new items.
  */
 
 import type { DataResult, ZooKeeperClient } from '../client/client.ts';

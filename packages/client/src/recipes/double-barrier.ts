@@ -4,8 +4,8 @@
  * `ready` exists while a round of work is running.
  *
  * When no workers remain, a client ends the round by deleting `ready`. The same transaction
- * increments the version of the barrier's znode. A slow worker sees from the new version that its
- * own round has already ended. That worker therefore does not end the next round by mistake.
+ * increments the version of the barrier's znode. The new version tells a slow worker that its round
+ * has already ended, so the worker does not delete the next round's `ready` by mistake.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

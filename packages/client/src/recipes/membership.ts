@@ -81,7 +81,7 @@ class Member {
       this.#znode = await insist(zk, () => OwnedZnode.create(zk, this.#spec));
     } catch (error) {
       if (!hasCode(error, 'NODEEXISTS')) throw error;
-      return this.#lose('its name was taken after the session had expired');
+      return this.#lose('its name was taken by another member after the session expired');
     }
     if (!this.#released.signal.aborted) this.#follow();
   }

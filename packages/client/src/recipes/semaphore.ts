@@ -1,7 +1,7 @@
 /**
- * Implements a semaphore, which lets at most a given number of clients hold a lease at once. Before
- * it requests a lease, a client acquires a lock that belongs to the semaphore, so that only one
- * client at a time waits for a lease.
+ * Implements a semaphore, which lets at most a given number of clients hold a lease at once. A
+ * client must acquire the semaphore's internal lock before requesting a lease. Only one client at a
+ * time therefore waits for a lease; the other clients wait for the lock.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

@@ -1,7 +1,7 @@
 /**
  * AuthBook stores the client's SASL credentials and the identities added with `addAuth`. A server
  * forgets authentication when a connection closes, so the client authenticates again on each new
- * connection. The client logs in by SASL first, and then sends the other identities. The server
+ * connection. The client logs in by SASL first, and then sends the `addAuth` identities. The server
  * answers these authentication requests in order. See client-protocol.md 13.5, 13.6 and 18.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Chroot is the prefix that the client adds to outgoing paths and strips from incoming ones, so
- * that a program sees its subtree as the whole tree. Servers are not aware of it. See
+ * that a program sees its subtree as the whole tree. Servers are not aware of the prefix. See
  * client-protocol.md 18.
  */
 

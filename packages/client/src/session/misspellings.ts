@@ -1,7 +1,8 @@
 /**
  * Decides whether an unknown field in an options object is a misspelled option. A program may pass
- * an object that also contains its own fields, so only close matches count. For example, `ephemral`
- * is a misspelling, but `containerId` and `batch` are not.
+ * an object that also contains unrelated fields, so a field counts as misspelled only if its name
+ * is close to the name of an option. For example, `ephemral` is a misspelling, but `containerId`
+ * and `batch` are not.
  */
 
 /** Names that other ZooKeeper clients and Node use, in the form that `fold` gives them. */

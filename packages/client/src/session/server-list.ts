@@ -9,9 +9,9 @@
  * For comparison, the Java client waits up to a second before every attempt (client-protocol.md
  * 18). That wait can be longer than a whole leader election in Zabra.
  *
- * When the list is replaced, some clients move to another server to balance the load. No more
- * clients move than necessary (Shraer et al., "Dynamic Reconfiguration of Primary/Backup Clusters",
- * section 4; ZooKeeper's `StaticHostProvider`).
+ * When the application replaces the server list, some clients move to another server to balance the
+ * load. No more clients move than necessary (Shraer et al., "Dynamic Reconfiguration of
+ * Primary/Backup Clusters", section 4; ZooKeeper's `StaticHostProvider`).
  */
 
 import { assert, isSamePlace, type Prng } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * Makes text from clients safe for reports, audit lines and terminals. It limits the length of the
- * text, and escapes these characters:
+ * Sanitizes text from clients before it appears in a report, in the audit log or on a terminal. It
+ * limits the length of the text, and escapes these characters:
  * - characters that end a line or a field;
  * - characters that control a terminal;
  * - characters that reorder the displayed text.

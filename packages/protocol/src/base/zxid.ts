@@ -8,8 +8,9 @@
  * - `ZXID_MIN` represents the smallest signed long. A server sends this value in an election when
  *   it has no vote.
  *
- * Any other value outside 0..2^53-1 is clamped. To reject such a value instead, check its two
- * 32-bit halves before you convert it. See quorum-protocol.md 1.2 and ZooKeeper's `ZxidUtils`.
+ * When a 64-bit zxid is converted to a number, any other value outside 0..2^53-1 is clamped. To
+ * reject an out-of-range value instead, check its two 32-bit halves before the conversion. See
+ * quorum-protocol.md 1.2 and ZooKeeper's `ZxidUtils`.
  */
 
 /** Largest epoch that a zxid can carry exactly. */

@@ -5,8 +5,8 @@
  * - A frame that arrives in one chunk is not copied. A split frame is collected in a buffer.
  * - The reader never overwrites a buffer that it has passed to the sink.
  * - A paused reader buffers all input, so the caller should pause the socket too.
- * - An invalid length is reported to the sink, because those four bytes may be a four-letter word
- *   such as `ruok`.
+ * - An invalid length is reported to the sink, because the four bytes of the length field may be a
+ *   four-letter word such as `ruok`.
  *
  * The bytes of a four-letter word never form a valid length (client-protocol.md 1).
  *

@@ -1,7 +1,7 @@
 /**
- * Defines records as lists of fields, from which the type, the reader and the writer are derived.
- * Each field costs a function call, so the server's hot paths use JuteReader and JuteWriter
- * directly instead.
+ * Provides a way to declare a protocol record as a list of fields. The record's TypeScript type,
+ * reader and writer are derived from that list. Each field costs a function call, so the server's
+ * hot paths use JuteReader and JuteWriter directly instead.
  */
 
 import type { JuteReader } from './jute-reader.ts';

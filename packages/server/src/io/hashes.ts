@@ -1,6 +1,6 @@
 /**
- * Implements hash functions and random bytes with Node's crypto module, for the server's
- * deterministic modules, which are not allowed to import `node:crypto` themselves.
+ * Implements hash functions and random bytes with Node's crypto module. The server's deterministic
+ * modules use these functions because they must not import `node:crypto` directly.
  */
 
 import { createHash, randomBytes } from 'node:crypto';

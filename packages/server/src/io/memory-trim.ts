@@ -1,7 +1,8 @@
 /**
- * Returns freed memory to the operating system. The GNU C library keeps the gaps between live
- * buffers resident, so a process with little data can still reach its memory limit. `malloc_trim`
- * releases the whole pages in those gaps. Calling it needs the optional package `koffi`.
+ * Returns freed memory to the operating system. The GNU C library does not release free memory that
+ * lies between allocated buffers, so a process with little data can still reach its memory limit.
+ * `malloc_trim` releases the unused pages in those gaps. Calling that function requires the
+ * optional package `koffi`.
  */
 
 import { createRequire } from 'node:module';

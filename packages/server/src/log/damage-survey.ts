@@ -1,9 +1,9 @@
 /**
  * DamageSurvey: computes the highest zxid that a server may have acknowledged before its files were
- * damaged (ADR 31). The server votes only for candidates whose history includes this zxid. This
- * rule prevents the loss of acknowledged transactions. The file `zabra.watermark` records a synced
- * zxid, but the server may have acknowledged later transactions. This class therefore also examines
- * the end of the newest log file.
+ * damaged (ADR 31). Until it is repaired, the server votes only for candidates whose history
+ * includes this zxid. This rule prevents the loss of acknowledged transactions. The file
+ * `zabra.watermark` records a synced zxid, but the server may have acknowledged later transactions.
+ * This class therefore also examines the end of the newest log file.
  */
 
 import { COUNTER_MAX, counterOf, makeZxid, ZXID_NONE } from '@zabra/protocol';

@@ -218,7 +218,7 @@ export function whyOutOfPlace(
     return null;
   }
   const gap = whyDiscontinuous(lastZxid, next.zxid, readLink(new DataView(header.buffer), 0));
-  return gap === null ? null : `either its last entries or the next file is missing: ${gap}`;
+  return gap === null ? null : `its last entries or the next log file must be missing: ${gap}`;
 }
 
 function joined(parts: readonly Uint8Array[], length: number): Uint8Array {

@@ -19,8 +19,8 @@
  *                          in their names (since version 3)
  *
  * The two lists name the files that existed when the intent was written (ADR 8). Any other log file
- * or snapshot shows that another server has used the directory since then. In that case, the intent
- * is invalid.
+ * or snapshot shows that other software, such as Apache ZooKeeper, has used the directory since
+ * then. In that case, the intent is invalid.
  */
 
 import { type JuteReader, type JuteWriter, ZXID_NONE } from '@zabra/protocol';
@@ -86,9 +86,9 @@ export function whyIntentUnread(reader: DiskReader): string | null {
   const why = whyUnread(RECORD, bytes, 0) ?? (decodeIntent(bytes) === null ? DAMAGED : null);
   return why === null
     ? null
-    : `Cannot finish the change in "${INTENT_FILE}": ${why}. It may be partly applied. ` +
-        'Start the Zabra version that wrote the file, which finishes the change. If that is ' +
-        'impossible, move "version-2" away, so that the leader sends this server a new copy';
+    : `Cannot finish the operation recorded in "${INTENT_FILE}": ${why}. The operation may be ` +
+        'partly applied. To finish it, start the Zabra version that wrote this file. If that is ' +
+        'impossible, move "version-2" away, so that the leader sends a new copy of the data';
 }
 
 /** False for an intent that only a later version can read. */

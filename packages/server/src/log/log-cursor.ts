@@ -9,10 +9,10 @@
  * without a gap. The cursor stops at the first entry that fails these checks.
  *
  * The server may be writing a file while the cursor reads it. An unfinished write can look like
- * damage or like the end of the file. The cursor therefore reports these two conditions only for
- * complete parts of a file. The part must be known to be complete before the read begins. A log
- * file written by Zabra is complete once the next file exists. The newest file is complete up to
- * the synced position.
+ * damage or like the end of the file. The cursor therefore reports damage or the end of a file only
+ * in data that was known to be completely written before the read began. A log file written by
+ * Zabra is complete once the next file exists. The newest file is complete up to the synced
+ * position.
  */
 
 import { counterOf, epochOf, TXN_HEADER_BYTES, ZXID_NONE, zxidToHex } from '@zabra/protocol';

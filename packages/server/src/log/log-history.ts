@@ -1,7 +1,7 @@
 /**
  * LogHistory: reads transactions that are no longer in memory from the log files. It decides
- * whether the files may be used, and tracks readers so that a file is not removed while it is being
- * read.
+ * whether a learner may be synchronized from these files, and tracks readers so that a file is not
+ * removed while it is being read.
  *
  * Reading may start in a file only when all of these are true:
  * - Zabra wrote the file.

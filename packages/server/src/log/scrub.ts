@@ -5,10 +5,10 @@
  *
  * A repair starts by saving the in-memory state in a snapshot. This step comes first because the
  * server keeps running if a snapshot cannot be written. Any other failed disk write stops the
- * server. The repair then restores the small metadata files and starts a new log file. If the first
- * snapshot does not cover all earlier log files, a second snapshot is written. The damaged files
- * are set aside (renamed) last. If the server crashes during the repair, the evidence of the damage
- * is still in place.
+ * server. The repair then restores the small metadata files and starts a new log file. If the older
+ * log files contain transactions that are not in the snapshot, a second snapshot is written. The
+ * damaged files are set aside (renamed) last. If the server crashes during the repair, the evidence
+ * of the damage is still in place.
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
@@ -224,7 +224,7 @@ export class Scrub {
   #onRepaired(repair: number): void {
     const isAnyAside = nextRepairNumber(this.#parts.port.reader) > repair;
     const kept = isAnyAside
-      ? `. The files that it replaces are kept as "${asideName(repair, '*')}"`
+      ? `. The replaced files are kept as "${asideName(repair, '*')}"`
       : '';
     const snapshot = snapshotName(this.#writtenZxid);
     this.#parts.log('warn', 'Scrub', `Repaired: recovery now starts from "${snapshot}"${kept}`);

@@ -1,7 +1,7 @@
 /**
- * Manages the files that a repair has set aside as `zabra.damaged.<number>.<name>`. They are kept
- * only for the operator. The files from the latest repair are always kept. Files from earlier
- * repairs are kept up to fixed limits.
+ * Manages the files that a repair has set aside by renaming them to
+ * `zabra.damaged.<number>.<name>`. They are kept only for the operator. The files from the latest
+ * repair are always kept. Files from earlier repairs are kept up to fixed limits.
  */
 
 import type { DiskDirectory, DiskReader } from './disk.ts';

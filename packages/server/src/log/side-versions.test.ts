@@ -173,7 +173,7 @@ describe('zabra.intent', () => {
       const before = disk.submittedCount;
       const host = new Host(disk);
       const failure = host.recover() ?? '';
-      assert.match(failure, /^Cannot finish the change in "zabra.intent": /);
+      assert.match(failure, /^Cannot finish the operation recorded in "zabra.intent": /);
       assert.match(failure, why);
       assert.match(
         failure,

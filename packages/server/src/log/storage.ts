@@ -13,9 +13,9 @@
  * When the server's role as leader or learner ends, call `settle`. Once `settle` has completed,
  * call `recover` again if the in-memory state must be rebuilt.
  *
- * The caller starts snapshots, because only the caller knows that the state has no uncommitted
- * changes. The files are handled by `recovery`, `txn-log`, `snapshot-job`, `truncation`,
- * `retention` and `watermark`.
+ * Storage does not start snapshots by itself, because only the caller knows when the state has no
+ * uncommitted changes. The files are handled by `recovery`, `txn-log`, `snapshot-job`,
+ * `truncation`, `retention` and `watermark`.
  */
 
 import { assert, type Prng, ZXID_NONE } from '@zabra/protocol';

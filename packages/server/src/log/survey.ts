@@ -73,8 +73,8 @@ export function whyLogLost(reader: DiskReader, { logNames }: Survey): string | n
     ? 'holds an older copy of the log that this server has written'
     : 'is empty, though this server has written logs';
   const remedy =
-    'either move both version-2 directories away, so that an ensemble member gets the data from ' +
-    'the others, or use a backup or "zabra recover --merge" on a standalone server';
+    'move both version-2 directories away, so that the leader sends a new copy of the data. ' +
+    'On a standalone server, use a backup or "zabra recover --merge" instead';
   return `The log directory (dataLogDir) ${what}. Restore it; if it is lost, ${remedy}`;
 }
 

@@ -38,9 +38,9 @@
  *
  * The watermark uses the same disk queue as the log, and is written after the log entries. It
  * usually has no sync of its own. If the log is idle, the watermark is written after each completed
- * log sync. If the log is busy, the watermark is written every few log syncs. Of the two slots, the
- * slot that is known to be on stable storage is never overwritten. A torn write therefore loses
- * only the latest update.
+ * log sync. If the log is busy, the watermark is written every few log syncs. An update never
+ * overwrites the slot that is known to be on stable storage. A torn write therefore loses only the
+ * latest update.
  */
 
 import { EMPTY_BYTES, type JuteReader, ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

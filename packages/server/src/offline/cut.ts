@@ -3,8 +3,8 @@
  * loads the state as of that point. The files are not changed. Instead, the startup code uses a
  * file reader that hides the later transactions.
  *
- * The reader also hides the file that records how far the log was synced. If the startup code saw
- * that file, it would report the hidden transactions as lost.
+ * The reader also hides `zabra.watermark`, the file that records how far the log was synced. If the
+ * startup code saw that file, it would report the hidden transactions as lost.
  */
 
 import { ZXID_MAX, ZXID_NONE, zxidFromHex } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * Loads a server's files into memory with the server's own recovery, either completely or up to a
- * point in time. It verifies every checksum and digest that it reads, and changes nothing on disk.
- * A server may be writing to the directory at the same time.
+ * Loads a server's files into memory with the server's own recovery code, either completely or up
+ * to a point in time. It verifies every checksum and digest that it reads, and changes nothing on
+ * disk. A server may be writing to the directory at the same time.
  */
 
 import fs from 'node:fs';

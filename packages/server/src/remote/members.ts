@@ -1,6 +1,6 @@
 /**
- * Discovers the members of an ensemble and their client addresses from the configuration of any
- * member. If no member is serving, the addresses that the user supplied are used instead.
+ * Discovers the members of an ensemble and their client addresses by reading the configuration from
+ * any one member. If no member is serving, the addresses that the user supplied are used instead.
  */
 
 import process from 'node:process';

@@ -1,8 +1,9 @@
 /**
  * Generates the reconfigurations that clients request during a simulation run. A reconfiguration
- * adds members, removes members, or changes their roles or ports. It may affect the leader, and is
- * either incremental or a full list of members. Each change is generated from the last committed
- * configuration; the servers decide whether the change is currently possible.
+ * adds members, removes members, or changes their roles or ports. It may affect the leader. The
+ * request gives either an incremental change or the full list of members. Each change is generated
+ * from the last committed configuration; the servers decide whether the change is currently
+ * possible.
  */
 
 import { ReconfigRequest } from '@zabra/client/session';

@@ -1,7 +1,7 @@
 /**
- * Generates random client operations on a small shared tree, so that clients often conflict. An
- * operation that fails in a way that the specification allows is as useful for testing as an
- * operation that succeeds.
+ * Generates random client operations on a small shared tree, so that clients often conflict.
+ * Operations do not have to succeed: an error that the specification allows is an equally useful
+ * test result.
  */
 
 import {

@@ -1,8 +1,8 @@
 /**
  * Creates the servers of a simulated ensemble. They are real `Peer` members, each on its own host,
  * with a disk and clocks chosen by the plan of the simulation run. Plans that include
- * reconfiguration have spare servers. If a server is not a member when it starts, it is given a
- * configuration that lets it join, as an operator would do.
+ * reconfiguration have spare servers. If a server is not a member when it starts, the simulation
+ * acts as the operator and gives the server a configuration that lets it join.
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -46,7 +46,7 @@ export interface RunResult {
 const CONVERGENCE = 'A healed ensemble converges';
 const ANSWERS = 'A healed ensemble answers every request';
 const REPAIR = 'Damaged files are repaired';
-const EXPIRY = 'Sessions of dead clients end, and sessions of live ones do not';
+const EXPIRY = 'Sessions of dead clients expire, and sessions of live clients do not';
 
 /** Longest time that a healed ensemble may take, microseconds. */
 const CONVERGE_US_MAX = 150_000_000;

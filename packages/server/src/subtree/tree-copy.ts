@@ -1,6 +1,6 @@
 /**
  * Copies a subtree by writing only the differences between source and target. If a copy is
- * interrupted, running it again therefore continues the work.
+ * interrupted, you can therefore resume it by running it again.
  *
  * A znode's ACL may forbid the creation of children. For a znode with a restrictive ACL, the
  * children are therefore copied first. The znode's own ACL and data are set afterwards. Ephemerals

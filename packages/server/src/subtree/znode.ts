@@ -1,7 +1,7 @@
 /**
  * Defines how the tree commands represent a znode, whether the znode comes from servers, a snapshot
- * or an export file. The commands compare and copy only the properties that a client can set on
- * another ensemble.
+ * or an export file. The commands compare and copy only the properties that a client can set, such
+ * as the data and the ACL.
  */
 
 import type { Acl } from '@zabra/client';

@@ -1,8 +1,8 @@
 /**
  * Protects data files against delayed writes from another machine, by replacing each file with a
- * copy. The previous holder of the directory lock may have started a write just before it lost
- * access to the shared disk. That write may reach the disk hours later. By then, the server uses
- * only the copy. The delayed write changes the old file and does no harm.
+ * copy. On a shared disk, the previous holder of the directory lock may have started a write just
+ * before losing access to the disk. That write may reach the disk hours later. By then, the server
+ * uses only the copy. The delayed write changes the old file and does no harm.
  */
 
 import fs from 'node:fs/promises';

@@ -6,9 +6,9 @@
  * silently drop a page that it could not write.
  *
  * O_DIRECT requires block-aligned lengths, offsets and addresses, so bytes pass through an aligned
- * staging buffer. If an earlier write ended within a block, the next write repeats the earlier
- * bytes of that block. The page cache would do the same. The last block is padded with zeros, which
- * a preallocated file contains anyway.
+ * staging buffer. If a write ends in the middle of a block, the next write rewrites that block from
+ * its start, as the page cache would. The last block is padded with zeros, which a preallocated
+ * file contains anyway.
  *
  * A direct write is impossible in two cases:
  * - The padding would extend past the end of the file.

@@ -1,11 +1,10 @@
 /**
  * DiskChannel executes the requests for one directory on real files, in order. Synced writes use a
- * descriptor opened with O_DSYNC, because a write followed by a sync would take two trips to the
- * thread pool instead of one. A busy event loop would also delay the second trip
- * (`docs/performance.md`). Synced writes to a preallocated file bypass the page cache; see
- * `direct-file`.
+ * descriptor opened with O_DSYNC, so each needs only one call in the thread pool. A separate sync
+ * would need a second call, which a busy event loop would delay (`docs/performance.md`). Synced
+ * writes to a preallocated file bypass the page cache; see `direct-file`.
  *
- * In two cases, a write is followed by fdatasync instead:
+ * In either of these cases, a synced write uses fdatasync instead of O_DSYNC:
  * - The file has earlier bytes that are not yet synced.
  * - O_DSYNC is not durable on this system (macOS).
  *

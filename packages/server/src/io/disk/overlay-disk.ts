@@ -3,8 +3,8 @@
  * top of real files: reads see every change, but the files are not modified. OverlayDisk is meant
  * for the small changes that recovery makes; logs and snapshots are never written through it.
  *
- * A changed file is represented either as bytes in memory, or as a prefix of a real file, which may
- * have a different name.
+ * A written file is held as bytes in memory. A truncated or renamed file is held as a reference to
+ * the first N bytes of the real file.
  */
 
 import { assert, EMPTY_BYTES, unreachable } from '@zabra/protocol';

@@ -4,8 +4,8 @@
  * marker file identifies the holder. The holder renames that file periodically as a heartbeat
  * (`holder-mark`, `lease`). See ADR 26 for the reasons.
  *
- * A new process normally watches the marker file for heartbeats before it takes over the lock. It
- * skips this wait when both of these are true:
+ * A new process normally watches the marker file for heartbeats before it takes over the lock. The
+ * new process takes the lock without waiting if both of these are true:
  * - The previous holder ran on this machine.
  * - The previous holder no longer listens on its socket.
  */

@@ -1,7 +1,8 @@
 /**
  * DatedArchives manages the archived files of a log that rolls over by time, and deletes the old
  * ones. It finds archives by generating the file names for past periods, never by matching
- * wildcards. A file whose name the archive pattern cannot produce is therefore never touched.
+ * wildcards. It therefore touches only files whose names the configured archive pattern can
+ * produce.
  */
 
 import fs from 'node:fs';

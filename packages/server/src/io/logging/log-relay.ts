@@ -4,8 +4,9 @@
  * and a second thread writes the output. Setting O_NONBLOCK is not enough, because other processes
  * may share the open file description and clear the flag. Node.js clears the flag when it exits.
  *
- * A thread costs about 10 MiB. Where possible, the relay avoids the thread by reopening the pipe.
- * Reopening gives this process its own non-blocking file description.
+ * A thread costs about 10 MiB. Where possible, the relay therefore reopens the pipe instead of
+ * starting a thread. Reopening gives this process its own non-blocking file description, which the
+ * main thread can safely write to.
  */
 
 import fs from 'node:fs';

@@ -6,8 +6,8 @@
  *
  * An election must not depend on DNS, so the last known addresses are used when a lookup fails or
  * is slow. If a slow lookup completes later, the next caller uses the result. If DNS reports that
- * the name does not exist, the last known addresses are not used. They may now belong to another
- * host.
+ * the name does not exist, the last known addresses are not used, because they may now belong to
+ * another host.
  */
 
 import dns from 'node:dns/promises';

@@ -42,7 +42,10 @@ describe('SocketGate', () => {
     for (let fd = 90; fd < 100; fd++) gate.admits(socketOf(fd).socket, 'client');
     assert.deepEqual(
       events.map(({ message }) => message.split('.')[0]),
-      ['Refused a connection: 67 of 100 open files are in use and the rest is reserved for data'],
+      [
+        'Refused a connection: 67 of 100 open files are in use, and the rest are reserved for ' +
+          'logs and snapshots',
+      ],
     );
   });
 });

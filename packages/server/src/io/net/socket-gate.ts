@@ -48,8 +48,8 @@ export class SocketGate {
     if (nowMs < this.#toldMs + TELL_INTERVAL_MS) return;
     const refused = this.#refusedCount === 1 ? 'a connection' : `${this.#refusedCount} connections`;
     const message =
-      `Refused ${refused}: ${from} of ${this.#countMax} open files are in use and the rest is ` +
-      'reserved for data. Raise the limit (ulimit -n, LimitNOFILE)';
+      `Refused ${refused}: ${from} of ${this.#countMax} open files are in use, and the ` +
+      'rest are reserved for logs and snapshots. Raise the limit (ulimit -n, LimitNOFILE)';
     this.#log([{ level: 'warn', thread: 'main', source: 'NIOServerCnxnFactory', message }]);
     this.#toldMs = nowMs;
     this.#refusedCount = 0;

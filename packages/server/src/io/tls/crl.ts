@@ -1,6 +1,6 @@
 /**
- * Checks certificate revocation lists (RFC 5280, sections 5 and 6.3). A list must be complete, and
- * must be signed with the same key that signed the certificate being checked. Delta lists and
+ * Checks certificate revocation lists (RFC 5280, sections 5 and 6.3). A list must be a full CRL,
+ * and must be signed with the same key that signed the certificate being checked. Delta lists and
  * indirect lists are not supported; they are never accepted as proof that a certificate is not
  * revoked.
  */

@@ -3,8 +3,8 @@
  * damaged, LastGoodTrust falls back to the last intact copy.
  *
  * The file is read on each use, and also whenever it changes. If it were read only on use, the
- * fallback copy could miss a change between two uses. The copy could then still contain a CA that
- * the operator has removed.
+ * fallback copy could be out of date. For example, if the operator removed a CA and the file was
+ * damaged before its next use, the fallback copy would still trust that CA.
  */
 
 import fs from 'node:fs';

@@ -177,7 +177,7 @@ export function truststoreDamage(
   const [readCount, blocks] = [certificatesIn(pem).length, pemBlocks(pem)];
   if (readCount < blocks.length) {
     const what = `Certificate ${readCount + 1} in ${file}`;
-    return `${what} is damaged: it and the certificates after it are not trusted`;
+    return `${what} is damaged, so neither it nor any later certificate in the file is trusted`;
   }
   const blank = (text: string): string => text.replaceAll(/.+/g, '');
   const rest = blocks.reduce(

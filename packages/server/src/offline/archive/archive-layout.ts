@@ -54,7 +54,7 @@ export async function prepareDirectory(
     /^(?:myid|version-2|conf|zoo\.cfg|manifest\.json|zabra\.lock|currentEpoch|log\..+)$/;
   const found = fs.readdirSync(directory).find((name) => servers.test(name));
   if (found !== undefined && !isRecorders(directory)) {
-    const reason = `"${found}" is not part of a scheduled backup. Name an empty directory`;
+    const reason = `"${found}" is not part of a scheduled backup. Specify an empty directory`;
     throw new Error(`Cannot record into "${directory}": ${reason}`);
   }
   if (fs.existsSync(workOf(directory)) && !fs.existsSync(archive))

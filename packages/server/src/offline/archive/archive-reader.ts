@@ -1,7 +1,7 @@
 /**
- * Reads a backup archive strictly (ADR 36): it either returns exactly the state at the requested
- * point in time, or fails. It shares no code with crash recovery, which is designed to tolerate
- * damage.
+ * Reads the state at a requested point in time from a backup archive (ADR 36). The reader fails if
+ * it cannot return exactly that state. It shares no code with crash recovery, which is designed to
+ * tolerate damage.
  */
 
 import path from 'node:path';

@@ -1,8 +1,8 @@
 /**
  * Deletes old snapshots and logs from the archive of a scheduled backup. It keeps at least `--keep`
- * snapshots. It also keeps the files needed to restore any time in a recent period. With
- * `--keep N`, that period is the last N - 1 snapshot intervals. Because of this second rule, extra
- * snapshots outside the schedule never shorten the period that can be restored.
+ * snapshots. With `--keep N`, it also keeps the files needed to restore any point in the last N - 1
+ * snapshot intervals. Extra snapshots outside the schedule therefore never shorten the period that
+ * can be restored.
  */
 
 import fs from 'node:fs';

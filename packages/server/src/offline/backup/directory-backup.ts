@@ -1,8 +1,8 @@
 /**
  * Reads a backup from a directory of ordinary snapshot and log files. The directory can be a
- * server's data directory, a scheduled backup of an earlier release, or a directory of saved
- * snapshots. The server's startup code loads the files. That code silently skips some damaged or
- * missing data, so this module adds checks that report the damage or loss.
+ * server's data directory, a scheduled backup made by an earlier Zabra release, or a directory of
+ * saved snapshots. The server's startup code loads the files. That code silently skips some damaged
+ * or missing data, so this module adds checks that report the damage or loss.
  */
 
 import fs from 'node:fs';
@@ -27,7 +27,7 @@ function refuseSeveral(place: string, { snap }: DataDirectories): void {
   if (isConfiguration(place) || snap === path.resolve(place)) return;
   const names = fs.readdirSync(place).sort();
   const refuse = (reason: string): never => {
-    throw new Error(`Cannot use "${place}": ${reason}. Name the one that you mean`);
+    throw new Error(`Cannot use "${place}": ${reason}. Specify the path of the backup to use`);
   };
   if (fs.existsSync(snap) && fs.readdirSync(snap).length > 0) {
     const saved = names.find((name) => /(?:^|\.)snapshot(?:\.|$)|\.gz$/.test(name));
@@ -35,7 +35,7 @@ function refuseSeveral(place: string, { snap }: DataDirectories): void {
       refuse(`it has the saved snapshot "${saved}" and a server's files in "${snap}"`);
   }
   const newest = names.findLast((name) => /^zookeeper-\d{8}T/.test(name));
-  if (newest !== undefined) refuse(`it holds backups, of which "${newest}" is the newest`);
+  if (newest !== undefined) refuse(`it is a directory of backups (newest: "${newest}")`);
 }
 
 /** Throws unless the location has snapshots and its log directory can be determined. */
@@ -53,8 +53,8 @@ export function directoriesOf(place: string): DataDirectories {
   const isElsewhere = snapNames.includes(LOG_MARK) || (isServers && !hasLog);
   if (isElsewhere && directories.snap === directories.log && !isConfiguration(place)) {
     throw new Error(
-      `Cannot read "${place}": it has no log, as with a separate dataLogDir or after a ` +
-        "restore. Name the server's zoo.cfg, or one snapshot file",
+      `Cannot read "${place}": it has no transaction log. The server may use a separate ` +
+        "dataLogDir, or was just restored. Specify the server's zoo.cfg, or one snapshot file",
     );
   }
   refuseSeveral(place, directories);
@@ -73,7 +73,7 @@ export async function loadDirectory(place: string, wanted: Wanted): Promise<Stor
   const endZxid = named === undefined || wanted.moment !== null ? 0 : zxidFromHex(named);
   if (stored.state.lastProcessedZxid < endZxid && counterOf(endZxid) > 0) {
     const end = hex(stored.state.lastProcessedZxid);
-    throw new Error(`Cannot use "${place}": its data ends at ${end}, before the zxid in its name`);
+    throw new Error(`Cannot use "${place}": its data ends at ${end}, but its name says 0x${named}`);
   }
   const { accepted, current } = withReader(directories, readEpochs);
   const newest = [survey.segments.at(-1), survey.snapshots[0]].map((one) =>
@@ -100,7 +100,7 @@ async function loadWithLog(
     const reason = `"${newest.name}" is damaged, and the log ends earlier, at ${hex(zxid)}`;
     throw new Error(`Cannot use "${place}": ${reason}. To use that state, add --at ${hex(zxid)}`);
   } else if (withReader(directories, readWatermark) === null) {
-    notes.push(`Not checked: "${place}" has no watermark file to show if its log is truncated`);
+    notes.push(`Not checked: whether the log in "${place}" is complete (no watermark file)`);
   }
   return { state, timeMs: cut?.timeMs ?? null, epoch: epochOf(zxid), notes, damage: [] };
 }

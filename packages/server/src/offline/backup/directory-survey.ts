@@ -100,7 +100,7 @@ class LogScan {
     for (let isFirst = true; entry.next() === 'entry'; isFirst = false) {
       const { zxid, buffer, start } = entry;
       if (isFirst && zxid !== named && named !== ZXID_MAX) {
-        this.#report(`"${name}" begins with transaction ${hex(zxid)}, contrary to its name`);
+        this.#report(`"${name}" is misnamed: its first transaction is ${hex(zxid)}`);
       }
       if (zxid !== this.#last.zxid) {
         this.#onEntry(name, zxid, isFirst ? entry.link : ZXID_NONE, txnTimeMs(buffer, start));

@@ -36,11 +36,11 @@ export function loadSaved(
     throw new Error(`Cannot reach that point in "${place}": ${reason}`);
   }
   if (chosen.fault !== null) {
-    throw new Error(`Cannot use "${place}": ${chosen.fault}. To use another snapshot, name it`);
+    throw new Error(`Cannot use "${place}": ${chosen.fault}. Specify another snapshot file`);
   }
   const doubt = moment === null ? whyNotNewest(directories.snap, chosen, others) : null;
   if (doubt !== null)
-    throw new Error(`Cannot use "${place}": ${doubt}. Name the one that you mean`);
+    throw new Error(`Cannot use "${place}": ${doubt}. Specify the path of the backup to use`);
   const stored = loadSnapshot(path.join(directories.snap, chosen.name), wanted);
   return { ...stored, notes: [...stored.notes, ...unread(directories.snap, snapshots)], damage };
 }

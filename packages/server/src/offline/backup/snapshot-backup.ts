@@ -30,10 +30,10 @@ export function loadSnapshot(file: string, wanted: Wanted): StoredState {
     // At the start of an epoch, Apache's digest is that of the last transaction before it.
     const isEpochStart = counterOf(named) === 0 && named > digest.zxid;
     if (!isEpochStart) state.lastProcessedZxid = digest.zxid;
-  } else notes.push(`Not checked: "${file}" has no digest, so it may be a fuzzy snapshot`);
+  } else notes.push(`Not checked: whether "${file}" is a consistent snapshot (it has no digest)`);
   if (!isExact) {
     const reason = 'it is a fuzzy (inconsistent) snapshot, such as Apache writes under load';
-    const remedy = 'Name its data directory so that the log is replayed, or add --accept-inexact';
+    const remedy = 'Specify its data directory to replay the log, or add --accept-inexact';
     if (acceptInexact !== true) throw new Error(`Cannot use "${file}": ${reason}. ${remedy}`);
     notes.push(`Warning: ${reason}. Some of its last transactions are applied only in part`);
     state.lastProcessedZxid = Math.max(state.lastProcessedZxid, newestTrace(tree));

@@ -1,7 +1,7 @@
 /**
  * Writes the configuration of a recorder, the observer process that receives data for a backup. The
- * configuration consists of the settings that the members share, overridden by the recorder's own
- * settings.
+ * configuration starts from the settings that all ensemble members share. Settings specific to the
+ * recorder override the shared ones.
  */
 
 import fs from 'node:fs';

@@ -87,7 +87,7 @@ export class Checkers {
   onThrown(sid: number, error: unknown): void {
     // oxlint-disable-next-line no-restricted-properties -- for the reader, no part of the trace
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    expectThat(false, 'No server throws', `server ${sid}: ${text}`);
+    expectThat(false, 'No server throws an exception', `server ${sid}: ${text}`);
   }
 
   onStored(sid: number, request: DiskRequest): void {
@@ -119,7 +119,7 @@ export class Checkers {
     this.#onClaimed(sid, status.configVersion);
     expectThat(
       status.damage === null || (this.durability.wasDamaged(sid) && !this.durability.isRepaired),
-      'An intact member never gives up its data',
+      'An intact member never reports damage',
       () => `server ${sid}: ${status.damage}`,
     );
     expectThat(

@@ -144,8 +144,8 @@ describe('Durability', () => {
     other.ledger.onApplied(1, makeZxid(2, 0), other.durability.history(1));
     other.durability.onLeading(1, 1, 2);
     other.durability.onLeading(1, 1, 2);
-    assert.throws(() => other.durability.onLeading(2, 1, 2), /One server leads an epoch/);
-    assert.throws(() => other.durability.onLeading(1, 2, 2), /One server leads an epoch/);
+    assert.throws(() => other.durability.onLeading(2, 1, 2), /Each epoch has one leader/);
+    assert.throws(() => other.durability.onLeading(1, 2, 2), /Each epoch has one leader/);
   });
 
   it('detects when a disk loses committed history, or an epoch decreases', () => {
@@ -159,7 +159,7 @@ describe('Durability', () => {
     assert.throws(() => bench.epoch(1, 1), /Epochs on disk never decrease/);
     const current = { kind: 'replace', directory: 'snap', token: 0, name: 'currentEpoch' } as const;
     const early = () => bench.submit(2, { ...current, bytes: utf8Encode('1') });
-    assert.throws(early, /none is current before it was accepted/);
+    assert.throws(early, /currentEpoch never exceeds acceptedEpoch/);
   });
 });
 

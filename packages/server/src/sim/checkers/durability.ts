@@ -18,9 +18,9 @@ import { expectThat } from './violation.ts';
 
 const QUORUM = 'A committed transaction is on the disks of a quorum';
 const ESTABLISHED = 'An established leader has its history and epoch on the disks of a quorum';
-const ONE_LEADER = 'One server leads an epoch';
+const ONE_LEADER = 'Each epoch has one leader';
 const KEPT = 'A disk keeps the committed transactions that it held';
-const EPOCHS = 'Epochs on disk never decrease, and none is current before it was accepted';
+const EPOCHS = 'Epochs on disk never decrease, and currentEpoch never exceeds acceptedEpoch';
 
 interface Holding {
   readonly sid: number;

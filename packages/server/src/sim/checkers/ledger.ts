@@ -55,9 +55,9 @@ export type OnCommitted = (txn: Txn) => void;
 const CONTENT = 'A zxid identifies one transaction';
 const PAST = 'An epoch has one history';
 const GAPLESS = 'Committed transactions follow one another without a gap';
-const AGREEMENT = 'Servers at one zxid have one state';
+const AGREEMENT = 'Servers at the same zxid have the same state';
 const ONCE = 'A request takes effect at most once';
-const REAL_TIME = 'A write is ordered after every state seen before it was requested';
+const REAL_TIME = 'A new write gets a higher zxid than any state that clients have already seen';
 const FIFO = 'Writes of a session take effect in the order in which its client asked for them';
 
 export class Ledger {

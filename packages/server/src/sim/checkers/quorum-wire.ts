@@ -29,8 +29,8 @@ import { expectThat } from './violation.ts';
 
 const SPEAK = 'No packet is sent before the state that it reports is on disk';
 const ORDER = 'Packets of one connection are in order';
-const BOUND = 'A damaged member never claims less than it has promised';
-const OWN = 'Undeclared members receive only what Apache servers send';
+const BOUND = 'A damaged member never claims less history than it had logged before the damage';
+const OWN = 'Members that appear to be Apache servers receive no Zabra protocol extensions';
 
 /** The designated leader's sid, which precedes the transaction in an INFORMANDACTIVATE. */
 const SID_BYTES = 8;

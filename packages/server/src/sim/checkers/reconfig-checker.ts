@@ -16,7 +16,7 @@ import {
 import type { Txn } from './txn.ts';
 import { expectThat } from './violation.ts';
 
-const PROPERTY = 'A reconfiguration changes what it asks for, and nothing else';
+const PROPERTY = 'A reconfiguration makes exactly the requested change';
 
 /** Refusals: another is in progress; the new voters are missing or not synced; no session. */
 const REFUSALS: readonly number[] = [

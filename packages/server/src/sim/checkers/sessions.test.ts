@@ -164,12 +164,12 @@ describe('Sessions', () => {
     bench.commit({ zxid: 3, type: OpCode.error, cxid: refused.xid, value: BADVERSION });
     assert.throws(
       () => bench.answer(refused, 3, ErrorCode.OK, stat),
-      /A write returns what it did/,
+      /Write results match the log/,
     );
     const done = bench.ask(new SetDataRequest('/a', DATA, -1));
     const type = OpCode.setData;
     bench.commit({ zxid: 4, type, cxid: done.xid, path: '/a', data: DATA, value: 1 });
-    assert.throws(() => bench.answer(done, 4, ErrorCode.OK, stat), /A write returns what it did/);
+    assert.throws(() => bench.answer(done, 4, ErrorCode.OK, stat), /Write results match the log/);
   });
 
   it('rejects a write ordered before a state its client saw, or applied twice', () => {

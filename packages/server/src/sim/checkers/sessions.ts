@@ -44,10 +44,10 @@ import { describe, sameAcl, sameBytes, wantsEphemeral } from './write-checker.ts
 const ORDER = 'Replies are well-formed and come in the order of their requests';
 const NONSENSE = /the server (answered|sent)/;
 const MONOTONE = 'A session never sees an older state';
-const KNOWN_STATE = 'A reply names a committed state';
+const KNOWN_STATE = 'The zxid in a reply belongs to a committed state';
 const READ = 'A read returns the state at the zxid of its reply';
 const ACKNOWLEDGED = 'An acknowledged write is committed at or before the zxid of its reply';
-const RESULT = 'A write returns what it did';
+const RESULT = 'Write results match the log';
 const UNSENT = 'A request that was never sent has no effect';
 const READ_ONLY = 'A server in read-only mode takes no writes';
 const LOCAL = 'A local session becomes global only for an ephemeral, and only if allowed';

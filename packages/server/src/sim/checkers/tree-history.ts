@@ -1,7 +1,8 @@
 /**
  * Keeps an append-only record of each path's state at each zxid. Checkers use the record to compare
- * a read with the state at the read's zxid. They also compare a watch event with the first change
- * after the watch was set. This file only stores the states and does not compute them.
+ * a read with the state at the read's zxid. Checkers also use the record to compare a watch event
+ * with the first change after the watch was set. This file only stores the states and does not
+ * compute them.
  */
 
 import type { Acl, StatPersisted } from '@zabra/protocol';

@@ -26,7 +26,7 @@ import { sessionKey, type Txn, type TxnOp } from './txn.ts';
 import { expectThat } from './violation.ts';
 
 const EPHEMERALS = 'An ephemeral lives as long as its session';
-const SESSIONS = 'A session begins once and does not come back';
+const SESSIONS = 'A session is created only once and is never reopened';
 const TRANSACTIONS = 'A transaction is consistent with the tree';
 
 const NO_DATA = new Uint8Array(0);

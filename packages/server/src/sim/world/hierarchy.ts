@@ -1,7 +1,7 @@
 /**
  * Generates hierarchical quorums for a simulated ensemble: random groups of voters and their
- * weights. Voters with weight 0 follow, but neither lead nor count toward a quorum. Based on
- * quorum-protocol.md 14.
+ * weights. Voters with weight 0 can be followers, but never lead and do not count toward a quorum.
+ * Based on quorum-protocol.md 14.
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
  * Simulates the dynamic configuration files that a server stores next to its zoo.cfg. Each request
  * takes some time and is then atomic and durable, like a file that is written, synced and renamed.
- * A crash or power failure cuts the queue of pending requests at some point. The requests before
- * that point take effect, and the later requests are lost.
+ * In a crash or power failure, the first N pending requests take effect (N may be 0), and all later
+ * requests are lost.
  */
 
 import type { Prng } from '@zabra/protocol';
