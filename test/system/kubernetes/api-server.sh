@@ -131,8 +131,9 @@ matches 'a restore mounts an existing log claim' 'claimName: "own-log"' \
   --set dataLogDir=/tx_log,persistence.dataLogDir.existingClaim=own-log
 check 'that job is valid' rendered --set replicaCount=0,restore.backup=b \
   --set dataLogDir=/tx_log,persistence.dataLogDir.existingClaim=own-log
+extra='extraConfig=dataLogDir=/x,extraVolumeMounts[0].mountPath=/x'
 says 'a restore cannot check a log on an extra volume' 'does not mount extra volumes' 'install t' \
-  '--set replicaCount=0,restore.backup=b,extraConfig=dataLogDir=/x,extraVolumeMounts[0].mountPath=/x'
+  "--set replicaCount=0,restore.backup=b,$extra"
 check 'data on the volume is accepted' rendered --set extraConfig=dataLogDir=/var/lib/zookeeper/l
 jobs_of() { helm get hooks "$1" | grep -oE "$1-zookeeper-(scale|shrink)" | sort -u; }
 helm install first $CHART >/dev/null

@@ -223,9 +223,7 @@ export class Scrub {
 
   #onRepaired(repair: number): void {
     const isAnyAside = nextRepairNumber(this.#parts.port.reader) > repair;
-    const kept = isAnyAside
-      ? `. The replaced files are kept as "${asideName(repair, '*')}"`
-      : '';
+    const kept = isAnyAside ? `. The replaced files are kept as "${asideName(repair, '*')}"` : '';
     const snapshot = snapshotName(this.#writtenZxid);
     this.#parts.log('warn', 'Scrub', `Repaired: recovery now starts from "${snapshot}"${kept}`);
     this.#isSettingAside = false;

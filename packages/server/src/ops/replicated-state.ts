@@ -191,7 +191,12 @@ export class ReplicatedState implements LoadOwner {
    * OK. Watches are set for `watcher`. A setWatches calls `watcher.onWatchEvent` before this
    * returns, so `w` must not be the half-written reply in the connection's own output.
    */
-  read(request: OpRequest, watcher: Watcher | null, w: JuteWriter, bytesAllowed = ANY_BYTES): number {
+  read(
+    request: OpRequest,
+    watcher: Watcher | null,
+    w: JuteWriter,
+    bytesAllowed = ANY_BYTES,
+  ): number {
     const op = this.operations.findRead(request.opcode);
     if (op === undefined) return ErrorCode.UNIMPLEMENTED;
     // Pending events must be delivered before the reply and before the watches change.

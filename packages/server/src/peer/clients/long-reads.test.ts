@@ -96,7 +96,7 @@ describe('slow reads', () => {
     light.create(1, '/small', new Uint8Array(100));
     fixture.run();
     light.replies();
-    context.mock.getter(fixture.server.headroom.memory, 'bufferBytesMax', () => 4_100_000);
+    context.mock.getter(fixture.server.headroom.memory, 'bufferBytesMax', () => 8_200_000);
     fixture.disk.isLogStuck = true;
     for (const client of [...heavy, light]) {
       client.setData(1, '/small', new Uint8Array(100));
@@ -116,10 +116,10 @@ describe('slow reads', () => {
     // The first read of a client may also fit into its share of the turn.
     assert.ok(servedMax <= heavy.length + 8 + 5, `${servedMax} replies in one turn`);
     const codes = new Set(heavy.flatMap((client) => client.replies().map(({ err }) => err)));
-    assert.deepEqual(codes, new Set([ErrorCode.OK, ErrorCode.OPERATIONTIMEOUT]));
+    assert.deepEqual(codes, new Set(['OK', 'OPERATIONTIMEOUT']));
     assert.deepEqual(
       light.replies().map(({ err }) => err),
-      new Array(7).fill(ErrorCode.OK),
+      new Array(7).fill('OK'),
     );
   });
 

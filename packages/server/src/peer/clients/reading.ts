@@ -130,7 +130,7 @@ export class Reading {
 
   /** The largest reply to a read that cannot wait. One commit may release those of many clients. */
   get urgentBytesAllowed(): number {
-    const left = this.#server.headroom.memory.bufferBytesMax - this.#urgentBytes;
+    const left = this.#server.headroom.memory.bufferBytesMax / 2 - this.#urgentBytes;
     return Math.floor(Math.min(ANY_BYTES, Math.max(SMALL_REPLY_BYTES, left)));
   }
 
