@@ -80,6 +80,7 @@ export interface AskOptions {
 
 /** A report pauses a member for a few ms. Writes go on if the members do not pause together. */
 export const STAGGER_MS = 40;
+const NO_REPLY = 'it closed the connection without a reply. Check maxClientCnxns and TLS';
 const ASK_MS_MAX = 3000;
 const NOTHING = {
   watchCount: null,
@@ -117,6 +118,7 @@ export async function askMember(place: MemberPlace, options: AskOptions): Promis
   let answer: string;
   try {
     answer = await ask('srvr');
+    if (answer === '') throw new Error(NO_REPLY);
   } catch (error) {
     const reason = (error as Error).message;
     return { place, version: null, role: null, zxid: 0, clientCount: null, ...NOTHING, reason };
