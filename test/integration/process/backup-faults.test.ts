@@ -247,7 +247,7 @@ it('B6: a schedule records large znodes, frees old files, and fails visibly', ()
       assert.match(again.err, /nothing was recorded for 10 s/);
       await expect(1, /Missing or truncated/, 'snapshot', 'show', to);
       for (const [file, bytes] of lost) fs.writeFileSync(file, bytes);
-      await expect(1, /more than --max-age/, 'snapshot', 'show', to, '--max-age', '5s');
+      await expect(1, /exceeds --max-age/, 'snapshot', 'show', to, '--max-age', '5s');
       client.abandon();
     },
   ));

@@ -74,7 +74,7 @@ export function createProgram(): Command {
     .configureHelp({
       subcommandTerm: (command) => command.name(),
       optionDescription: (option) =>
-        new Help().optionDescription(option).replace(', preset: ""', ''),
+        new Help().optionDescription(option).replace(/, preset: ""| \(default: ""\)/, ''),
     })
     .enablePositionalOptions()
     .option('-V, --version', 'Print the version')
@@ -165,7 +165,7 @@ function addOperations(program: Command): void {
   const handOver = program
     .command('hand-over')
     .summary('Transfer leadership to another server')
-    .description('Transfer leadership away from a server, or to it, and wait for the result')
+    .description('Make the given server give up leadership. With --to, make it the leader instead')
     .argument(
       '[host:port]',
       'The server; it must allow the four-letter words ydld and rqld',
@@ -224,8 +224,8 @@ function addRepairs(program: Command): void {
     .option('--backup <directory>', 'Copy the data files to this directory before recovery')
     .option(
       '--kept <directory>',
-      'Do not recover. Instead, export to this directory the copy of its data that the server ' +
-        'saved before a leader overwrote client writes',
+      "Before a leader overwrites this server's writes, the server saves a copy of its data. " +
+        'Export that copy to this directory, and do not recover',
     )
     .option(
       '--yes <confirmation>',

@@ -107,7 +107,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: `if (before === after)
             return true;`,
     replace: 'if (before <= after) return true;',
-    property: /^Each server computes the same digests|^An epoch has one history/,
+    property: /^Each server computes the same digests|^Logs agree within an epoch/,
     seeds: SEEDS_QUICK,
     firstSeed: 105,
   },
@@ -200,7 +200,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'const isLinked = link === ZXID_NONE ||',
     replace: 'const isLinked = true ||',
     property:
-      /^Each server computes the same digests|^An epoch has one history|^Servers at the same zxid/,
+      /^Each server computes the same digests|^Logs agree within an epoch|^Servers at the same zxid/,
     seeds: SEEDS_QUICK,
     firstSeed: 133,
     hasDamage: true,

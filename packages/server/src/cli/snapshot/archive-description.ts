@@ -38,7 +38,7 @@ export function describeArchive(archive: string, maxAge: number | null, say: Say
   const last = ranges.at(-1);
   if (last === undefined) throw new Error(`Nothing was recorded in "${archive}" yet`);
   const ageSeconds = Math.round((Date.now() - last.untilMs) / 1000);
-  const age = `The archive is complete up to ${ageSeconds} s ago`;
-  if (maxAge !== null && ageSeconds > maxAge) throw new Error(`${age}, more than --max-age`);
+  const age = `The archive was last up to date ${ageSeconds} s ago`;
+  if (maxAge !== null && ageSeconds > maxAge) throw new Error(`${age}, which exceeds --max-age`);
   say(age);
 }

@@ -6,7 +6,7 @@ import { COUNTER_LIMIT_DEFAULT } from './writing.ts';
 
 export function withCounters(command: Command): Command {
   return command
-    .option('--no-counters', 'Do not copy sequence counters (default: raise them to match)')
+    .option('--no-counters', 'Do not copy the counters that number sequential znodes')
     .option(
       '--counter-limit <count>',
       'Maximum amount by which to raise a sequence counter',

@@ -1,7 +1,8 @@
 /**
- * Access: a visitor's view of the live tree during one request. The servers check each operation
- * against the visitor's session, but that session also has the console's `ip` and `x509`
- * identities. This class therefore checks each ACL again, without these two identities (ADR 41).
+ * Access: the part of the live tree that a console user (a visitor) may see during one request. The
+ * console opens the visitor's session, so the servers also give that session the console's `ip` and
+ * `x509` identities. To keep the visitor from gaining their permissions, this class checks each ACL
+ * again without them (ADR 41).
  */
 
 import { createHmac, randomBytes } from 'node:crypto';

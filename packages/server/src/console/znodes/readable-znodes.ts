@@ -1,6 +1,7 @@
 /**
- * Visits a live subtree as a visitor, in small batches, so that the servers are never flooded and
- * memory use does not depend on the number of znodes. Parents come before their children.
+ * Walks a live subtree with the permissions of a console user. Small batches keep the servers from
+ * being flooded, and keep memory use independent of the number of znodes. Parents come before their
+ * children.
  */
 
 import type { Access, Lookup } from '../access/access.ts';

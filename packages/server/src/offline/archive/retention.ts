@@ -1,8 +1,7 @@
 /**
- * Deletes old snapshots and logs from the archive of a scheduled backup. It keeps at least `--keep`
- * snapshots. With `--keep N`, it also keeps the files needed to restore any point in the last N - 1
- * snapshot intervals. Extra snapshots outside the schedule therefore never shorten the period that
- * can be restored.
+ * Deletes old snapshots and logs from the archive of a scheduled backup. `--keep N` keeps the
+ * newest N snapshots, and all files that are needed to restore any point in the last N - 1 snapshot
+ * intervals. An extra snapshot outside the schedule therefore does not shorten that period.
  */
 
 import fs from 'node:fs';

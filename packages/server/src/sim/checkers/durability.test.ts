@@ -169,7 +169,7 @@ describe('Ledger', () => {
     for (const sid of [1, 2]) bench.log(sid, ONE);
     const other = txnBytes({ zxid: ONE, type: OpCode.createSession, session: 77 });
     assert.throws(() => bench.ledger.onSeen(other, 0, other.length), /two contents/);
-    assert.throws(() => bench.ledger.onLogged(ONE, makeZxid(0, 4)), /An epoch has one history/);
+    assert.throws(() => bench.ledger.onLogged(ONE, makeZxid(0, 4)), /Logs agree within an epoch/);
     const history = bench.durability.history(1);
     assert.throws(() => bench.ledger.onApplied(1, TWO, history), /which was never proposed/);
     const { digest } = bench.ledger.model;

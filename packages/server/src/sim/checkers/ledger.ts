@@ -53,7 +53,7 @@ export type FindRequest = (session: string, cxid: number) => IssuedRequest | nul
 export type OnCommitted = (txn: Txn) => void;
 
 const CONTENT = 'A zxid identifies one transaction';
-const PAST = 'An epoch has one history';
+const PAST = 'Logs agree within an epoch';
 const GAPLESS = 'Committed transactions follow one another without a gap';
 const AGREEMENT = 'Servers at the same zxid have the same state';
 const ONCE = 'A request takes effect at most once';

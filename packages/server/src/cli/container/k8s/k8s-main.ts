@@ -29,7 +29,7 @@ export function k8sCommand(): Command {
       'Persistent directory in which conf/ is created',
       '/var/lib/zookeeper',
     )
-    .option('--members-file <file>', 'Read --members from this file', '')
+    .option('--members-file <file>', 'File with the number of voters; overrides --members', '')
     .action(async (flags: StartFlags) => (await import('./start-main.ts')).runStart(flags));
   addMembershipCommands(program);
   withChange(program.command('backup').description('Save a backup of a running ensemble'))
@@ -86,7 +86,7 @@ function addMembershipCommands(program: Command): void {
     .requiredOption('--domain <name>', 'Domain of the pods: SERVICE.NAMESPACE.svc.cluster.local')
     .option('--shrink-only', 'Only remove voters; use before resizing the StatefulSet')
     .option('--former-replicas <count>', 'Number of pods before the change', count, 0)
-    .option('--members-file <file>', 'Read --former-replicas from this file, if it exists', '')
+    .option('--members-file <file>', 'File with a pod count that overrides --former-replicas', '')
     .option('--secure-port <port>', 'TLS client port to use if --client-port is 0', count, 2281)
     .option('--timeout <duration>', 'Time limit, such as 120 (seconds) or 30m', parseSeconds, 120)
     .action(async (flags: ScaleFlags) => (await import('./change-main.ts')).runScale(flags));
@@ -106,7 +106,7 @@ function withFirstOrdinal(command: Command): Command {
 function withPod(command: Command): Command {
   return withPorts(withFirstOrdinal(command))
     .option('--members <count>', 'Initial number of voters', count, 3)
-    .option('--member-set <name>', 'StatefulSet of the voters (default: that of this pod)', '')
+    .option('--member-set <name>', "StatefulSet that runs the voters (default: this pod's)", '')
     .option('--first-id <id>', 'Server ID of the pod with ordinal 0', count, 1)
     .addOption(
       new Option('--role <role>', 'Role of this pod')
