@@ -26,6 +26,7 @@ const npmPackages = said.components.map((component) => {
   return { ...component, name: component['bom-ref'].replace(/@[^@]*$/, '') };
 });
 const program = npmPackages.find(({ name }) => name === 'zabra');
+program.components = pageLibraries();
 const workspace = said.metadata.component['bom-ref'];
 const libraries = npmPackages.filter((component) => component !== program);
 const edges = said.dependencies.filter(({ ref }) => ref !== workspace);
@@ -35,6 +36,16 @@ const sbom =
     ? document({ ...program, type: 'application' }, libraries, edges)
     : imageDocument();
 process.stdout.write(`${JSON.stringify(sbom, null, 2)}\n`);
+
+/** The libraries in the bundle of the console's page. npm lists them as development tools. */
+function pageLibraries() {
+  const notices = readFileSync('packages/server/dist/page/licenses.txt', 'utf8');
+  return [...notices.matchAll(/^([\w-]+) (\d+\.\d+\.\d+)$/gm)].map(([, name, version]) => {
+    const { license } = JSON.parse(readFileSync(`node_modules/${name}/package.json`, 'utf8'));
+    const purl = `pkg:npm/${name}@${version}`;
+    return { type: 'library', name, version, purl, licenses: [{ license: { id: license } }] };
+  });
+}
 
 function imageDocument() {
   const { version } = program;
