@@ -4,6 +4,7 @@
  * has been applied. If that change fails, a later method call or `end()` throws the error.
  */
 
+import { randomBytes } from 'node:crypto';
 import type { Acl, CreateOp, DeleteOp, SetDataOp, ZooKeeperClient } from '@zabra/client';
 import { hasCode } from './failure.ts';
 import { pathAt } from './znode.ts';
@@ -28,7 +29,8 @@ const OPS_MAX = 200;
 /** Far below the servers' request size limit. */
 const BYTES_MAX = 256 * 1024;
 const IN_FLIGHT_MAX = 8;
-const COUNTING_NAME = 'zabra-counter';
+/** Random, because no existing child may have this name. */
+const COUNTING_NAME = `zabra-counter-${randomBytes(4).toString('hex')}`;
 
 export class TreeWriter implements TreeTarget {
   readonly #client: ZooKeeperClient;
