@@ -200,7 +200,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'const isLinked = link === ZXID_NONE ||',
     replace: 'const isLinked = true ||',
     property:
-      /^Each server computes the same digests|^Logs agree within an epoch|^Servers at the same zxid/,
+      /^Each server computes the same digests|^Logs agree within an epoch|^Servers at the same/,
     seeds: SEEDS_QUICK,
     firstSeed: 133,
     hasDamage: true,
