@@ -1,4 +1,4 @@
-/** Tests that `zabra help help` explains the help command, and that its examples work. */
+/** Tests the help command, and the messages for mistakes on the command line. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
@@ -20,3 +20,19 @@ it('zabra help help explains the help command, with examples that work', async (
     assert.ok((await output(example.split(' '))).startsWith(usage), example);
   }
 });
+
+for (const [line, expected] of [
+  ['help nope', /unknown command 'nope'/],
+  ['tree find --kind Persistent ./tree.yaml', /Allowed choices are persistent, /],
+  ['tree find --name a --name b ./tree.yaml', /^Using only the last --name\n/],
+  ['status --admin-port abc', /expected a whole number/],
+  ['snapshot save absent.snapshot copy.snapshot', /there is no such file/],
+  ['doctor --jsno zoo.cfg', /Unknown option "--jsno"/],
+  ['recover --bakup x zoo.cfg', /Unknown option "--bakup"/],
+] as const) {
+  it(`names the mistake in zabra ${line}`, async () => {
+    const program = runZabra(...line.split(' '));
+    assert.notEqual((await program.ended).code, 0);
+    assert.match(program.err, expected);
+  });
+}

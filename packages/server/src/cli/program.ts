@@ -5,7 +5,7 @@
  */
 
 import process from 'node:process';
-import { Argument, Command, Help } from 'commander';
+import { Argument, Command } from 'commander';
 import { versionText } from '../host/version.ts';
 import { exitIfWaitingForKdc } from '../io/kerberos/kdc-waits.ts';
 import type { DoctorCommandOptions } from './doctor/doctor-main.ts';
@@ -14,7 +14,7 @@ import type { HandOverOptions } from './hand-over-main.ts';
 import type { RecoverCommandOptions } from './recover/recover-main.ts';
 import type { SimArguments } from './sim-main.ts';
 import { protectTerminal } from './terminal/escaping.ts';
-import { newCommand, withExamples } from './terminal/examples.ts';
+import { newCommand, optionDescription, withExamples } from './terminal/examples.ts';
 import { exitAfterUsage } from './terminal/exit.ts';
 import { repeated, SECURE_OPTION } from './terminal/session-options.ts';
 
@@ -39,10 +39,13 @@ export async function runProgram(): Promise<void> {
   }
   const [first, name = '', ...rest] = process.argv.slice(2);
   if (first === 'help' && name === 'help') showHelpOfHelp();
+  const program = createProgram();
+  const isKnown = name === '' || program.commands.some((command) => command.name() === name);
+  if (first === 'help' && !isKnown) program.error(`error: unknown command '${name}'`);
   // The stub of a lazy command knows none of its options.
   const isLazyHelp = first === 'help' && Object.hasOwn(LAZY, name);
   const args = isLazyHelp ? [name, ...rest, '--help'] : process.argv.slice(2);
-  await createProgram().parseAsync(args, { from: 'user' });
+  await program.parseAsync(args, { from: 'user' });
   await exitIfWaitingForKdc();
 }
 
@@ -71,11 +74,7 @@ export async function allCommands(): Promise<ReadonlyMap<string, Command>> {
 
 export function createProgram(): Command {
   const program = newCommand('zabra', 'A ZooKeeper-compatible distributed coordinator')
-    .configureHelp({
-      subcommandTerm: (command) => command.name(),
-      optionDescription: (option) =>
-        new Help().optionDescription(option).replace(/, preset: ""| \(default: ""\)/, ''),
-    })
+    .configureHelp({ subcommandTerm: (command) => command.name(), optionDescription })
     .enablePositionalOptions()
     .option('-V, --version', 'Print the version')
     .exitOverride(exitAfterUsage);
@@ -224,8 +223,8 @@ function addRepairs(program: Command): void {
     .option('--backup <directory>', 'Copy the data files to this directory before recovery')
     .option(
       '--kept <directory>',
-      "Before a leader overwrites this server's writes, the server saves a copy of its data. " +
-        'Export that copy to this directory, and do not recover',
+      'Instead of recovering, export the data that this server saved when a leader overwrote ' +
+        'it. The files are written to the given directory',
     )
     .option(
       '--yes <confirmation>',

@@ -6,6 +6,7 @@
 
 import process from 'node:process';
 import { isJvmFlag } from '../../config/jvm-flags.ts';
+import { unknownOptionIn } from '../terminal/exit.ts';
 import { examine } from './doctor.ts';
 import { reportJson, reportText } from './report.ts';
 
@@ -24,7 +25,7 @@ export async function runDoctor(
   const flags = args.filter(isJvmFlag);
   const [configFile, ...rest] = args.filter((argument) => !isJvmFlag(argument));
   if (configFile === undefined || rest.length > 0) {
-    process.stderr.write(USAGE);
+    process.stderr.write(USAGE + unknownOptionIn(args));
     process.exitCode = EXIT_CODES.blockers;
     return;
   }

@@ -15,6 +15,7 @@ import { isJvmFlag } from '../../config/jvm-flags.ts';
 import type { ServerSettings } from '../../config/settings.ts';
 import { loadSettings } from '../../config/zoo-cfg.ts';
 import { versionText } from '../../host/version.ts';
+import { unknownOptionIn } from '../terminal/exit.ts';
 import { carryOut } from './carry-out.ts';
 import { copyKeptHistories } from './data-copy.ts';
 import { merge } from './merge.ts';
@@ -53,7 +54,7 @@ export async function runRecover(
   const epoch = options.epoch === undefined ? null : numberOf(options.epoch);
   const isBad = configFile === undefined || rest.length > 0 || epoch === -1;
   if (isBad || isMixed(options) || keep?.includes(-1) === true) {
-    process.stderr.write(USAGE);
+    process.stderr.write(USAGE + unknownOptionIn(args));
     process.exitCode = EXIT_INVALID_CONFIG;
     return;
   }

@@ -51,6 +51,7 @@ export async function restore(
     const why = `"${to}" has no port, and --yes applies only to running servers`;
     say(`Warning: ${why}. Restoring into a directory`);
   }
+  if (!isLive && !flags.counters) say('Ignoring --no-counters: it applies only to running servers');
   const stored = await loadBackup(file, flags);
   const { state, timeMs, notes, damage } = stored;
   const when = timeMs === null ? '' : ` of ${timeText(timeMs)}`;

@@ -18,7 +18,7 @@ import { readSnapshotFile } from '../../offline/snapshot-file.ts';
 import type { StoredState } from '../../offline/stored-history.ts';
 import { Deadline } from '../../remote/deadline.ts';
 import { takeCopy } from '../../remote/recorder/following.ts';
-import { checkOutputName, isExistingFile } from '../tree/place.ts';
+import { checkOutputName, isExistingFile, isNamedAsFile } from '../tree/place.ts';
 import { record, type ScheduleFlags } from './schedule.ts';
 
 export interface SaveFlags extends Omit<ScheduleFlags, 'schedule'>, Wanted {
@@ -34,9 +34,12 @@ export async function save(from: string, to: string, flags: SaveFlags, say: Say)
   const refuse = (reason: string): never => {
     throw new Error(`Cannot save "${from}": ${reason}`);
   };
-  if (!isStored && /^[./]/.test(from)) refuse('there is no such file');
+  if (!isStored && (/^[./]/.test(from) || isNamedAsFile(from))) refuse('there is no such file');
   if (!isStored && (flags.moment !== null || flags.timeline !== undefined)) {
     refuse('--at and --timeline require a backup or a data directory, not running servers');
+  }
+  if (isStored && (flags.id !== undefined || flags.config !== '')) {
+    say('Ignoring --id and --config: they apply only to running servers');
   }
   if (!isStored && from.includes('/')) say('Ignoring the chroot: a backup holds the whole tree');
   if (schedule !== undefined) {

@@ -14,6 +14,7 @@ import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
 import { writeUnescaped } from '../terminal/escaping.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
 import { endWith } from '../terminal/exit.ts';
+import { parseCount } from '../terminal/quantities.ts';
 import { withSession } from '../terminal/session-options.ts';
 import { evaluate } from '../../remote/ensemble-health.ts';
 import { statusJson, statusTable } from './status-table.ts';
@@ -45,6 +46,7 @@ export function statusCommand(): Command {
     .option(
       '--admin-port <port>',
       'AdminServer port, used if mntr is not enabled',
+      (text) => String(parseCount(text)),
       ADMIN_PORT_DEFAULT,
     )
     .action(async (place: string, flags: StatusFlags) => {

@@ -10,6 +10,12 @@ export function say(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
+/** For commands that accept JVM flags, where commander cannot report a mistyped option. */
+export function unknownOptionIn(args: readonly string[]): string {
+  const unknown = args.find((word) => word.startsWith('--'));
+  return unknown === undefined ? '' : `Unknown option "${unknown}"\n`;
+}
+
 /** For commander's `exitOverride`: its own code for invalid arguments, 1, is a result here. */
 export function exitAfterUsage({ exitCode }: { readonly exitCode: number }): never {
   process.exit(exitCode === 0 ? 0 : EXIT_INVALID);

@@ -26,7 +26,7 @@ const HEX_DIGITS = 14;
 export function runSnapshotToolkit(args: readonly string[]): void {
   const flags: readonly string[] = args.filter((word) => word === '-d' || word === '-json');
   const [file, ...more] = args.filter((word) => !flags.includes(word));
-  if (file === undefined || more.length > 0 || flags.length > 1) {
+  if (file === undefined || file === '--help' || more.length > 0 || flags.length > 1) {
     process.stderr.write(USAGE);
     process.exitCode = EXIT_INVALID_CONFIG;
     return;

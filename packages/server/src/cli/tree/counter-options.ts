@@ -9,7 +9,7 @@ export function withCounters(command: Command): Command {
     .option('--no-counters', 'Do not copy the counters that number sequential znodes')
     .option(
       '--counter-limit <count>',
-      'Maximum amount by which to raise a sequence counter',
+      'Do not copy a sequence counter that the target lags by more than this',
       parseCount,
       COUNTER_LIMIT_DEFAULT,
     );

@@ -69,11 +69,15 @@ export function insideFile(text: string): Pick<Place, 'file' | 'path'> | null {
   return file === undefined || path === undefined ? null : { file, path };
 }
 
+/** Whether the text is meant as a file, even if it does not exist. */
+export function isNamedAsFile(text: string): boolean {
+  return /^\.{1,2}(?:\/|$)|^[^/:]+\.(?:ya?ml|snapshot|gz|snappy|cfg)$/.test(text);
+}
+
 function split(text: string): Place {
   const inside = insideFile(text);
   if (inside !== null) return { servers: '', ...inside };
-  const isNamedAsFile = /^\.{1,2}(?:\/|$)|^[^/:]+\.(?:ya?ml|snapshot|gz|snappy|cfg)$/.test(text);
-  const isFile = isNamedAsFile || (!text.startsWith('/') && isExistingFile(text));
+  const isFile = isNamedAsFile(text) || (!text.startsWith('/') && isExistingFile(text));
   if (isFile) return { servers: '', file: text, path: '/' };
   const slash = text.indexOf('/');
   const [servers, path] = slash < 0 ? [text, '/'] : [text.slice(0, slash), text.slice(slash)];

@@ -113,11 +113,13 @@ function addReading(program: Command): void {
     .action((place: string, flags: Flags) => run(() => tellWatchers(place, flags, say)));
 }
 
+const KINDS = ['persistent', 'ephemeral', 'container', 'ttl'];
+
 function addSearching(program: Command): void {
   withSession(program.command('find <location>'))
     .description('Find znodes by name, kind, size or age')
     .option('--name <pattern>', 'Match names against a pattern with * and ?')
-    .option('--kind <kind>', 'Match one kind: persistent, ephemeral, container or ttl')
+    .addOption(new Option('--kind <kind>', 'Match one kind of znode').choices(KINDS))
     .option('--larger <size>', 'Match data larger than this, such as 500 or 64k', parseBytes)
     .option(
       '--newer <duration>',

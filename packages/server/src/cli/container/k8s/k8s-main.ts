@@ -86,7 +86,7 @@ function addMembershipCommands(program: Command): void {
     .requiredOption('--domain <name>', 'Domain of the pods: SERVICE.NAMESPACE.svc.cluster.local')
     .option('--shrink-only', 'Only remove voters; use before resizing the StatefulSet')
     .option('--former-replicas <count>', 'Number of pods before the change', count, 0)
-    .option('--members-file <file>', 'File with a pod count that overrides --former-replicas', '')
+    .option('--members-file <file>', 'File with the number of pods before the change', '')
     .option('--secure-port <port>', 'TLS client port to use if --client-port is 0', count, 2281)
     .option('--timeout <duration>', 'Time limit, such as 120 (seconds) or 30m', parseSeconds, 120)
     .action(async (flags: ScaleFlags) => (await import('./change-main.ts')).runScale(flags));
@@ -106,7 +106,11 @@ function withFirstOrdinal(command: Command): Command {
 function withPod(command: Command): Command {
   return withPorts(withFirstOrdinal(command))
     .option('--members <count>', 'Initial number of voters', count, 3)
-    .option('--member-set <name>', "StatefulSet that runs the voters (default: this pod's)", '')
+    .option(
+      '--member-set <name>',
+      "Name of the voters' StatefulSet, if this pod is in another one",
+      '',
+    )
     .option('--first-id <id>', 'Server ID of the pod with ordinal 0', count, 1)
     .addOption(
       new Option('--role <role>', 'Role of this pod')

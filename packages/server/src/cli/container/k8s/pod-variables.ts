@@ -24,7 +24,7 @@ export function withVariableLines(base: string, environment: Variables): string 
     if (before.get(key) === after.get(key)) continue;
     throw refusal(
       `Cannot start: a ZOO_CFG_ variable changes ${key}, which may move data off the volume. ` +
-        "Replace it with the same setting in zoo.cfg or in the chart's extraConfig",
+        "Remove the variable. To change the directory, use zoo.cfg or the chart's extraConfig",
     );
   }
   return text;

@@ -1,0 +1,22 @@
+/**
+ * A command that warns if an option with one value is given twice. Commander silently uses the last
+ * value. Scripts may rely on that, so it is not an error.
+ */
+
+import process from 'node:process';
+import { Command, type Option } from 'commander';
+
+export class CheckedCommand extends Command {
+  override createCommand(name?: string): Command {
+    return new CheckedCommand(name);
+  }
+
+  override addOption(option: Option): this {
+    const isSingle = option.required && !Array.isArray(option.defaultValue);
+    let count = 0;
+    this.on(`option:${option.name()}`, () => {
+      if (isSingle && ++count === 2) process.stderr.write(`Using only the last ${option.long}\n`);
+    });
+    return super.addOption(option);
+  }
+}
