@@ -129,7 +129,7 @@ function dynamicEntries(values: ConfigValues): DynamicEntries {
   for (const [name] of lines) {
     if (isDynamicKey(name)) continue;
     throw new ConfigError(
-      `Cannot use "${name}" in dynamicConfigFile "${file}": expected server., group. or weight.`,
+      `Cannot use "${name}" in dynamicConfigFile "${file}": expected server.N, group.N or weight.N`,
     );
   }
   if (!lines.some(([name]) => name.startsWith('server.'))) {

@@ -1,8 +1,7 @@
 /**
- * Builds the system properties for logging from the `ZABRA_LOG*` environment variables, which
- * `bin/zkEnv.sh` sets. The script uses separate variables because SERVER_JVMFLAGS cannot hold a
- * path with white space. Apache's server gets the same settings from its scripts and its class
- * path.
+ * `bin/zkEnv.sh` passes the logging settings in `ZABRA_LOG*` environment variables, because
+ * SERVER_JVMFLAGS cannot hold a path with white space. This file turns the variables into the
+ * system properties that Apache's server would get from its scripts and its class path.
  */
 
 import fs from 'node:fs';

@@ -3,12 +3,11 @@
  * damage before a restart needs the files. Damaged files are repaired from the in-memory state.
  * This class schedules the passes over the files and limits their rate.
  *
- * A repair starts by saving the in-memory state in a snapshot. This step comes first because the
- * server keeps running if a snapshot cannot be written. Any other failed disk write stops the
- * server. The repair then restores the small metadata files and starts a new log file. If the older
- * log files contain transactions that are not in the snapshot, a second snapshot is written. The
- * damaged files are set aside (renamed) last. If the server crashes during the repair, the evidence
- * of the damage is still in place.
+ * A repair first saves the in-memory state in a snapshot, because a snapshot is the only disk write
+ * that can fail without stopping the server. Once the snapshot is written, the repair restores the
+ * small metadata files and starts a new log file. If the older log files contain transactions that
+ * are not in the snapshot, a second snapshot is written. The damaged files are set aside (renamed)
+ * last, so the evidence of the damage is still in place after a crash during the repair.
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

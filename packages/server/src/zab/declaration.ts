@@ -17,10 +17,10 @@
  * (`peer/member/pending-config.ts`). Learners report which sessions stayed connected during a
  * leadership transfer. This lets an observer keep its clients even if the observer is connected to
  * a follower.
- * 4. Notifications add `zxid since, long id`, which identify the sender's history
+ * 4. Notifications gain the fields `since` (a zxid) and `id`, which identify the sender's history
  * (`other-histories.ts`). LEADERINFO adds the same `id`. DIFF and TRUNC identify the last
  * transaction that the leader and the learner share (`match-point.ts`).
- * 5. Notifications add `zxid gap`. The sender may lack transactions that precede this zxid
+ * 5. Notifications gain the field `gap`, a zxid before which the sender may lack transactions
  * (`peer/member/candidacy.ts`). The packets DIGEST and DIVERGED are added, and SNAP carries the
  * leader's tree digest (`testimony.ts`).
  * 6. The packets HEADROOM and REFUSALS are added. They report a lack of memory or disk space.

@@ -90,7 +90,7 @@ class EnsembleDraft {
     // As in Apache, any key with this prefix enables hierarchical quorums and must be valid.
     if (key.startsWith('group')) return this.#addGroup(key, value);
     if (key.startsWith('weight')) return this.#addWeight(key, value);
-    return `Cannot read key "${key}" of the configuration: expected server., group. or weight.`;
+    return `Cannot read key "${key}" of the configuration: expected server.N, group.N or weight.N`;
   }
 
   check(): string | null {

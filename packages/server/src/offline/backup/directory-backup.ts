@@ -97,8 +97,8 @@ async function loadWithLog(
     const doubt = whyUncertain(moment, zxid, cut, next);
     if (doubt !== null) throw new Error(`Cannot reach that point in "${place}": ${doubt}`);
   } else if (newest !== undefined && newest.zxid > zxid && counterOf(newest.zxid) > 0) {
-    const reason = `"${newest.name}" is damaged, and the log ends earlier, at ${hex(zxid)}`;
-    throw new Error(`Cannot use "${place}": ${reason}. To use that state, add --at ${hex(zxid)}`);
+    const reason = `"${newest.name}" is damaged, and the log reaches only ${hex(zxid)}`;
+    throw new Error(`Cannot use "${place}": ${reason}. To stop there, add --at ${hex(zxid)}`);
   } else if (withReader(directories, readWatermark) === null) {
     notes.push(`Not checked: whether the log in "${place}" is complete (no watermark file)`);
   }
