@@ -40,7 +40,8 @@ export async function runProgram(): Promise<void> {
   const [first, name = '', ...rest] = process.argv.slice(2);
   if (first === 'help' && name === 'help') showHelpOfHelp();
   const program = createProgram();
-  const isKnown = name === '' || program.commands.some((command) => command.name() === name);
+  const isKnown =
+    /^(-|$)/.test(name) || program.commands.some((command) => command.name() === name);
   if (first === 'help' && !isKnown) program.error(`error: unknown command '${name}'`);
   // The stub of a lazy command knows none of its options.
   const isLazyHelp = first === 'help' && Object.hasOwn(LAZY, name);
