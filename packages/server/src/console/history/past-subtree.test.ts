@@ -1,38 +1,58 @@
-/** Restoring a deletion that may have begun before the replay could see it. */
+/** What a restore must refuse or warn of, on the history of a recursive deletion. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { OpCode } from '@zabra/protocol';
-import { pathVersionBody, StateFixture } from '../../ops/state-fixture.test-kit.ts';
+import { CreateMode, OpCode, Perms } from '@zabra/protocol';
+import { createBody, pathVersionBody, StateFixture } from '../../ops/state-fixture.test-kit.ts';
 import { Job } from '../api/job.ts';
 import { PAUSE_MS_MAX } from './deletion-counts.ts';
 import { PastSubtree } from './past-subtree.ts';
 
-/** Deletes a subtree long after the log begins. The first `fuzzyCount` deletions are fuzzy. */
-async function mayBeIncomplete(fuzzyCount: number): Promise<boolean> {
+const DELETIONS = ['/other', '/app/a/b', '/app/a', '/app'];
+const CONTAINER = { opcode: OpCode.createContainer, flags: CreateMode.CONTAINER };
+
+interface Scene {
+  /** The snapshot is fuzzy during this many deletions. */
+  readonly fuzzyCount?: number;
+  /** The permissions of `digest:bob:b` on `/app/a/b`. */
+  readonly perms?: number;
+  /** Created after the deletion. */
+  readonly containers?: readonly string[];
+}
+
+/** Bob brings back `/app`, which was deleted long after the log begins. */
+async function restore({ fuzzyCount = 0, perms = Perms.ALL, containers = [] }: Scene) {
   const fixture = new StateFixture();
-  const deletions = ['/other', '/app/b', '/app/a', '/app'];
-  for (const path of deletions.toReversed()) fixture.create(path);
-  const past = new PastSubtree(
-    {
-      root: '/app',
-      grants: { isSuper: true, ids: [] },
-      beforeZxid: fixture.zxid + deletions.length,
-      deleter: 'all',
-    },
-    new Job(new AbortController().signal, () => {}),
-  );
+  for (const path of ['/other', '/app']) fixture.create(path, { data: 'precious' });
+  fixture.create('/app/a');
+  fixture.create('/app/a/b', { acl: [{ scheme: 'digest', id: 'bob:b', perms }] });
+  const grants = { isSuper: false, ids: ['digest:bob:b'] };
+  const beforeZxid = fixture.zxid + DELETIONS.length;
+  const job = new Job(new AbortController().signal, () => {});
+  const past = new PastSubtree({ root: '/app', grants, beforeZxid, deleter: 'all' }, job);
   past.onBase(fixture.state);
-  for (const [index, path] of deletions.entries()) {
-    const txn = fixture.prepare(OpCode.delete, pathVersionBody(path, -1));
-    const isExact = index >= fuzzyCount;
-    await past.onTxn(Buffer.from(txn.entry), txn.zxid, isExact, () => fixture.apply(txn));
+  const replay = (txn: ReturnType<StateFixture['prepare']>, isExact: boolean) =>
+    past.onTxn(Buffer.from(txn.entry), txn.zxid, isExact, () => fixture.apply(txn));
+  for (const [index, path] of DELETIONS.entries()) {
+    await replay(fixture.prepare(OpCode.delete, pathVersionBody(path, -1)), index >= fuzzyCount);
     if (index === 0) fixture.timeMs += 2 * PAUSE_MS_MAX;
   }
-  return past.result().mayBeIncomplete;
+  for (const path of containers)
+    await replay(fixture.prepare(CONTAINER.opcode, createBody(path, CONTAINER)), true);
+  return past.result();
 }
 
 it('warns only of a deletion that overlaps a fuzzy snapshot', async () => {
-  assert.equal(await mayBeIncomplete(1), false);
-  assert.equal(await mayBeIncomplete(2), true);
+  assert.equal((await restore({ fuzzyCount: 1 })).mayBeIncomplete, false);
+  assert.equal((await restore({ fuzzyCount: 2 })).mayBeIncomplete, true);
+});
+
+it('refuses to restore password hashes for a visitor who could not see them', async () => {
+  await assert.rejects(restore({ perms: Perms.READ }), /password hashes of "\/app\/a\/b"/);
+});
+
+it('finds data in a container that no persistent descendant would keep alive', async () => {
+  const chain = ['/app', '/app/a', '/app/a/b'];
+  assert.deepEqual((await restore({ containers: chain })).endangered, ['/app']);
+  assert.deepEqual((await restore({ containers: chain.slice(0, 2) })).endangered, []);
 });

@@ -8,14 +8,15 @@ import type { ReplayObserver } from '../../offline/backup/log-replay.ts';
 import { digestFault } from '../../offline/stored-history.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import { StoredTree, storedZnode } from '../../subtree/stored-tree.ts';
-import type { TreeSource } from '../../subtree/znode.ts';
+import { everyChild, walk } from '../../subtree/walk.ts';
+import { pathAt, type TreeSource } from '../../subtree/znode.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
 import type { Grants } from '../access/grants.ts';
 import type { Job } from '../api/job.ts';
 import { isWithin } from '../api/paths.ts';
 import { forbidden, Refusal } from '../api/refusal.ts';
 import { yamlOf } from '../znodes/transfer.ts';
-import { TRANSFER_COUNT_MAX, tooLarge } from '../znodes/visitor-tree.ts';
+import { checkHashes, TRANSFER_COUNT_MAX, tooLarge } from '../znodes/visitor-tree.ts';
 import { DeletedZnodes } from './deleted-znodes.ts';
 import { PAUSE_MS_MAX } from './deletion-counts.ts';
 import { PastPermissions, type Survivors, survivorsOf } from './past-permissions.ts';
@@ -177,7 +178,13 @@ export class PastSubtree implements ReplayObserver {
     if (fault !== null) this.#refuse(fault);
     const subtree = { tree, root: this.#query.root };
     this.#yaml = await yamlOf(subtree, this.#job);
-    await this.#perishables.survey(subtree);
+    for await (const { path, found } of walk([subtree], everyChild)) {
+      const [znode = null] = found;
+      if (znode === null || znode.kind === 'ephemeral') continue;
+      // While a znode is restored, its temporary ACL lets the visitor read its password hashes.
+      checkHashes(this.#query.grants, pathAt(subtree.root, path), znode.acl);
+      this.#perishables.add(pathAt(subtree.root, path), znode);
+    }
   }
 
   #refuse(reason: string): never {

@@ -97,7 +97,7 @@ async function copy(access: Access, from: Subtree, root: string, target: TreeTar
   const [failure] = failures;
   if (failure === undefined) return { createdCount, changedCount, sameCount };
   const [reason] = failure.split('. Everything else');
-  throw new Refusal('conflict', `${reason}. "zabra tree import" can import the rest`);
+  throw new Refusal('conflict', `${reason}. Remove the cause, and try again`);
 }
 
 function limitedCounter(job: Job): () => void {

@@ -8,7 +8,7 @@ import { counted, sizeText } from '../../host/amount-text.ts';
 import { LiveTree } from '../../subtree/live-tree.ts';
 import type { TreeSource, Znode } from '../../subtree/znode.ts';
 import type { Access } from '../access/access.ts';
-import { isGranted } from '../access/grants.ts';
+import { type Grants, isGranted } from '../access/grants.ts';
 import { forbidden, Refusal } from '../api/refusal.ts';
 
 export const TRANSFER_BYTES_MAX = 32 << 20;
@@ -18,6 +18,13 @@ export function tooLarge(): Refusal {
   const limit = `${counted(TRANSFER_COUNT_MAX, 'znode')} or ${sizeText(TRANSFER_BYTES_MAX)}`;
   const remedy = 'Use "zabra tree export", "zabra tree import" or "zabra snapshot restore"';
   return new Refusal('limit', `Cannot transfer more than ${limit} in the console. ${remedy}`);
+}
+
+/** A copy of a znode includes the password hashes in its ACL, which only its admins may see. */
+export function checkHashes(grants: Grants, path: string, acl: Znode['acl']): void {
+  if (acl.some(({ scheme }) => scheme === 'digest') && !isGranted(grants, acl, Perms.ADMIN)) {
+    throw forbidden('read the password hashes of', path);
+  }
 }
 
 export class VisitorTree implements TreeSource {
@@ -57,9 +64,6 @@ export class VisitorTree implements TreeSource {
 
   #check(path: string, acl: Znode['acl']): void {
     if (!this.#access.permits(acl, Perms.READ)) throw forbidden('read', path);
-    const hasHashes = acl.some(({ scheme }) => scheme === 'digest');
-    if (hasHashes && !isGranted(this.#access.grants, acl, Perms.ADMIN)) {
-      throw forbidden('read the password hashes of', path);
-    }
+    checkHashes(this.#access.grants, path, acl);
   }
 }
