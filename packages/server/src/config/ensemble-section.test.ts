@@ -27,7 +27,7 @@ const REFUSED: readonly (readonly [string, Given, number, RegExp])[] = [
     'observers with one participant',
     { lines: [...STANDALONE, 'server.1=a:1:2', 'server.2=b:1:2:observer'] },
     2,
-    /observers with one participant/,
+    /observers with only one participant/,
   ],
   ['an id that is not in the list', { lines: ENSEMBLE, myid: '9' }, 1, /My id 9 is not in/],
   ['no myid', { lines: ENSEMBLE }, 2, /myid" is missing/],

@@ -71,7 +71,7 @@ for (const kind of ['cut between two entries', 'replaced by another'] as const) 
     const half = bytes.slice(0, (bytes.length + LOG_HEADER_BYTES) / 2);
     host.disk.put('log', 'log.5', kind.startsWith('cut') ? half : host.disk.bytes('log', 'log.1'));
     scrubbed.runUntil(() => host.storage.scrubStats.passCount === 1);
-    assert.match(host.messages.join('\n'), /"log.5" is damaged: (?:either|it begins)/);
+    assert.match(host.messages.join('\n'), /"log.5" is damaged: (?:its last entries|it begins)/);
     assert.deepEqual(restarted(host.disk, OPTIONS).ledger.entries, host.appended);
   });
 }

@@ -177,7 +177,7 @@ describe('zabra.intent', () => {
       assert.match(failure, why);
       assert.match(
         failure,
-        /Start the Zabra version that wrote the file, .* If that is impossible/,
+        /start the Zabra version that wrote this file\. If that is impossible/,
       );
       assert.equal(host.storage.failure?.code, 1);
       assert.equal(disk.submittedCount, before);

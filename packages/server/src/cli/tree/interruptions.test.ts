@@ -99,9 +99,9 @@ it('an interrupted move is not resumed with another target', async () => {
   await assert.rejects(move(at('/typo', killed), at('/people'), {}, progress, silent), /killed/);
   await assert.rejects(move(at('/typo'), at('/staff'), {}, progress, silent), /to "\/people"/);
   await deleteRecursive(client, '/people');
-  await assert.rejects(move(at('/typo'), at('/people'), {}, progress, silent), /other servers/);
+  await assert.rejects(move(at('/typo'), at('/people'), {}, progress, silent), /another ensemble/);
   await client.create('/people');
-  await assert.rejects(move(at('/typo'), at('/people'), {}, progress, silent), /other servers/);
+  await assert.rejects(move(at('/typo'), at('/people'), {}, progress, silent), /another ensemble/);
 });
 
 it('mv --mirror is refused if the marker cannot be created in the source', async () => {

@@ -174,6 +174,6 @@ describe('Ledger', () => {
     assert.throws(() => bench.ledger.onApplied(1, TWO, history), /which was never proposed/);
     const { digest } = bench.ledger.model;
     bench.ledger.checkDigest(1, ONE, digest.toString(16));
-    assert.throws(() => bench.ledger.checkDigest(1, ONE, 'f'), /have one state/);
+    assert.throws(() => bench.ledger.checkDigest(1, ONE, 'f'), /have the same state/);
   });
 });

@@ -102,7 +102,7 @@ describe('Sessions', () => {
     const reply = { data: DATA, stat: bench.stat('/a') };
     const ask = () => bench.ask(new GetDataRequest('/a'));
     assert.throws(() => bench.answer(ask(), 2, ErrorCode.OK, reply), /never sees an older/);
-    assert.throws(() => bench.answer(ask(), 4, ErrorCode.OK, reply), /names a committed state/);
+    assert.throws(() => bench.answer(ask(), 4, ErrorCode.OK, reply), /belongs to a committed state/);
   });
 
   it('forgets states that only read-only servers have shown (seed 31000332)', () => {
@@ -135,7 +135,7 @@ describe('Sessions', () => {
       const stat = { ...bench.stat('/a'), version: 1, mzxid: 3 };
       const answer = () => bench.answer(request, 3, ErrorCode.OK, stat);
       if (endsService) answer();
-      else assert.throws(answer, /names a committed state/);
+      else assert.throws(answer, /belongs to a committed state/);
     }
   });
 

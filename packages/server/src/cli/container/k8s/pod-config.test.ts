@@ -215,7 +215,7 @@ describe('preparePod', () => {
     fs.writeFileSync(at('conf/zoo.cfg'), `dataDir=old\ndynamicConfigFile=${list}\n`);
     for (const text of ['', '# server.1=a\n', 'group.1=1\n']) {
       fs.writeFileSync(list, text);
-      assert.throws(() => prepare(), /100000007", which .* has no server line\. Copy the file/);
+      assert.throws(() => prepare(), /100000007", .* has no server line\. Copy this file/);
     }
     fs.writeFileSync(list, 'server.1 : a:2888:3888\r\nserver.2=b:2888:3888\r\n');
     fs.rmSync(at('data/myid'));
