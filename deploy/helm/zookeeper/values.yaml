@@ -130,6 +130,8 @@ extraVolumes: []
 extraVolumeMounts: []
 initContainers: []
 sidecars: []
+# Further objects of the release, as maps or as strings. They may contain templates.
+extraDeploy: []
 
 serviceAccount:
   create: true

@@ -196,4 +196,16 @@ says 'old claims beside a new ensemble are refused' 'could start a second ensemb
 claim data-old-zookeeper-1
 says 'a claim from a larger size stops a takeover' 'could start a second ensemble' 'install old' \
   "-f $CHART/values-bitnami.yaml"
+says 'a size with a leading zero, which Helm reads as octal, is refused' 'pattern' 'install t' \
+  '--set-string replicaCount=08'
+again="upgrade --install again --set initialMembers=2"
+says 'an install fails in its hook' 'post-install' "$again"
+says 'repeating it runs the hooks again' 'pre-upgrade hooks failed' "$again"
+cat >"$LAB/extra.yaml" <<'VALUES'
+extraDeploy:
+- {apiVersion: v1, kind: ConfigMap, metadata: {name: '{{ .Release.Name }}-one'}}
+- '{apiVersion: v1, kind: ConfigMap, metadata: {name: extra-two}}'
+VALUES
+helm install extra $CHART -f "$LAB/extra.yaml" >/dev/null
+check 'extraDeploy is rendered' kubectl get configmap extra-one extra-two
 lab_end

@@ -212,13 +212,17 @@ ZOO_DATA_DIR cannot: their image overwrites it. */ -}}
   extraEnvVarsSecret extraVolumes extraVolumeMounts initContainers sidecars serviceAccount
   automountServiceAccountToken jobs startupProbe readinessProbe livenessProbe podSecurityContext
   containerSecurityContext service externalAccess persistence dataLogDir
-  persistentVolumeClaimRetentionPolicy backup restore console pdb tls networkPolicy metrics` -1 -}}
+  persistentVolumeClaimRetentionPolicy backup restore console pdb tls networkPolicy metrics
+  extraDeploy` -1 -}}
 {{- $found := list -}}
 {{- range $key, $value := .Values -}}
 {{- if and $value (not (has $key $known)) }}{{ $found = append $found $key }}{{ end -}}
 {{- end -}}
 {{- range $key, $value := omit .Values.service "type" "ports" "nodePorts" "loadBalancerSourceRanges" "annotations" "disableBaseClientPort" -}}
 {{- if $value }}{{ $found = append $found (print "service." $key) }}{{ end -}}
+{{- end -}}
+{{- with .Values.networkPolicy -}}
+{{- if and (not .enabled) (eq (toString .allowExternal) "false") }}{{ $found = append $found "networkPolicy.allowExternal (set networkPolicy.enabled)" }}{{ end -}}
 {{- end -}}
 {{- join ", " $found -}}
 {{- end -}}

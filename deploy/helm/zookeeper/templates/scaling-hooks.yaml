@@ -48,10 +48,11 @@ spec:
   ttlSecondsAfterFinished: 3600
   template: {{- include "zookeeper.jobPod" (dict "root" $ "component" "scale" "optional" true "command" (list "zabra" "k8s" "scale") "args" .args) | nindent 4 }}
 {{- end }}
-{{- if $live }}
+{{- $isJoining := and (has "post-install" $after) (not $isOffline) }}
+{{- if or $live $isJoining }}
 {{- $markers := list (dict "helm.sh/hook" (join "," $after) "helm.sh/hook-weight" "1" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded") }}
 {{- if not $isUnfinished }}
-{{- $markers = append $markers (dict "helm.sh/hook" (join "," $before) "helm.sh/hook-weight" "-1") }}
+{{- $markers = append $markers (dict "helm.sh/hook" (join "," (ternary (append $before "pre-install") $before $isJoining)) "helm.sh/hook-weight" "-1") }}
 {{- end }}
 {{- range $markers }}
 ---

@@ -175,10 +175,7 @@ describe('zabra.intent', () => {
       const failure = host.recover() ?? '';
       assert.match(failure, /^Cannot finish the operation recorded in "zabra.intent": /);
       assert.match(failure, why);
-      assert.match(
-        failure,
-        /start the Zabra version that wrote this file\. If that is impossible/,
-      );
+      assert.match(failure, /start the Zabra version that wrote this file\. If that is impossible/);
       assert.equal(host.storage.failure?.code, 1);
       assert.equal(disk.submittedCount, before);
     });

@@ -102,7 +102,10 @@ describe('Sessions', () => {
     const reply = { data: DATA, stat: bench.stat('/a') };
     const ask = () => bench.ask(new GetDataRequest('/a'));
     assert.throws(() => bench.answer(ask(), 2, ErrorCode.OK, reply), /never sees an older/);
-    assert.throws(() => bench.answer(ask(), 4, ErrorCode.OK, reply), /belongs to a committed state/);
+    assert.throws(
+      () => bench.answer(ask(), 4, ErrorCode.OK, reply),
+      /belongs to a committed state/,
+    );
   });
 
   it('forgets states that only read-only servers have shown (seed 31000332)', () => {
