@@ -142,6 +142,27 @@ it('saves the first of two conflicting edits, and keeps the second as a draft', 
   await waitFor('the second edit', 30_000, async () => (await getText(zk, '/shared')) === 'edit 1');
 });
 
+it('asks before the Back button discards a draft', async () => {
+  await zk.create('/draft', 'original');
+  const page = await open('/tree');
+  await page.getByRole('link', { name: 'draft' }).click();
+  await press(page, 'Edit');
+  await page.getByRole('textbox', { name: 'Data' }).fill('unsaved');
+  page.removeAllListeners('dialog');
+  const question = page.waitForEvent('dialog');
+  await page.evaluate('history.back()');
+  await (await question).dismiss();
+  await page.waitForURL(/#\/tree\/draft$/);
+  assert.equal(await page.getByRole('textbox', { name: 'Data' }).inputValue(), 'unsaved');
+  await press(page, 'Cancel');
+  // A draft that was saved needs no question, which the browser would dismiss here.
+  await press(page, 'New child');
+  await page.getByRole('textbox', { name: 'Name' }).fill('child');
+  await page.getByRole('textbox', { name: 'Data' }).fill('saved');
+  await press(page, 'Create');
+  await card(page, 'Data').locator('pre').first().getByText('saved').waitFor();
+});
+
 it('deletes a subtree after showing its size, and restores it', async () => {
   await zk.create('/app', 'top');
   await zk.create('/app/deep');

@@ -11,7 +11,14 @@ export function linkTo(view: View, path = '/'): string {
 
 export function useLocation(): { readonly view: View; readonly path: string } {
   const [hash, setHash] = useState(location.hash);
-  useEffect(() => addEventListener('hashchange', () => setHash(location.hash)), []);
+  useEffect(() => {
+    const isEditing = (): boolean => document.querySelector('dialog[data-dirty=true]') !== null;
+    addEventListener('beforeunload', (event) => isEditing() && event.preventDefault());
+    addEventListener('hashchange', ({ oldURL }) => {
+      if (isEditing() && !confirm('Discard your changes?')) history.pushState(null, '', oldURL);
+      else setHash(location.hash);
+    });
+  }, []);
   const [, name, path = ''] = /^#\/(\w+)(.*?)\/?$/s.exec(hash) ?? [];
   return { view: VIEWS.find((view) => view === name) ?? 'ensemble', path: decoded(path) || '/' };
 }

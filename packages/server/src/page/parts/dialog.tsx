@@ -9,7 +9,7 @@ interface DialogProps {
   readonly submit: string | null;
   readonly isDangerous?: boolean;
   readonly isBusy?: boolean;
-  /** Escape does not discard what the visitor has typed. */
+  /** Escape and the Back button do not silently discard what the visitor has typed. */
   readonly isDirty?: boolean;
   /** The label of the button that closes it. */
   readonly close?: string;
@@ -38,7 +38,13 @@ export function Dialog(props: DialogProps) {
     if (submit !== null && !isBusy) props.onSubmit?.();
   };
   return (
-    <dialog ref={dialog} aria-label={title} onKeyDown={onKeyDown} onCancel={props.onClose}>
+    <dialog
+      ref={dialog}
+      aria-label={title}
+      data-dirty={props.isDirty}
+      onKeyDown={onKeyDown}
+      onCancel={props.onClose}
+    >
       <form onSubmit={onSubmit}>
         <h2>{title}</h2>
         {props.children}

@@ -32,6 +32,7 @@ export function CreateDialog({
   const action = useAction();
   const create = async (): Promise<void> => {
     await call('create', { path: childOf(path, name), ...draft, acl: entriesOf(acl) });
+    onClose();
     location.hash = linkTo('tree', childOf(path, name));
   };
   const complaint = whyNotJson(draft);
