@@ -89,13 +89,8 @@ describe('zabra ensemble, refusing to start', () => {
     it(`reports in one line that it cannot write if "${obstacle}" blocks it`, async () => {
       fs.mkdirSync(path.dirname(path.join(root, obstacle)), { recursive: true });
       fs.writeFileSync(path.join(root, obstacle), '');
-      const ensemble = start(
-        await freeBasePort(),
-        '--servers',
-        '1',
-        '--data',
-        path.join(root, data),
-      );
+      const options = ['--base-port', String(await freeBasePort()), '--servers', '1'];
+      const ensemble = runZabra('ensemble', ...options, '--data', path.join(root, data));
       assert.equal((await ensemble.ended).code, code);
       assert.match(ensemble.err, message);
     });
