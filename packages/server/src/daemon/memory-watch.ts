@@ -36,6 +36,7 @@ export function watchMemory(configuredBytes: number, onSample: (s: MemorySample)
   /** The least that was allocated since the last collection. */
   let floorBytes = 0;
   let trimAtMs = 0;
+  const heapLimitBytes = v8.getHeapStatistics().heap_size_limit;
   const look = (): void => {
     const nowMs = performance.now();
     if (nowMs > limitAtMs + LIMIT_MS) [limit, limitAtMs] = [limitOf(configuredBytes), nowMs];
@@ -55,7 +56,7 @@ export function watchMemory(configuredBytes: number, onSample: (s: MemorySample)
       trimAtMs = startMs + (performance.now() - startMs) / TRIM_TIME_PART;
       usage = usageNow();
     }
-    onSample({ ...limit, ...usage });
+    onSample({ ...limit, ...usage, heapLimitBytes });
     setTimeout(look, part > NEAR_PART ? NEAR_MS : FAR_MS).unref();
   };
   look();

@@ -30,8 +30,13 @@ export const ACL_ENTRY_BYTES = 200;
 export const ACL_TEXT_COPIES = 2;
 
 /** Returns the memory used by a tree, including its ACLs. */
-export function treeBytesOf({ bytes, acls }: DataTree): number {
-  return bytes + acls.entryCount * ACL_ENTRY_BYTES + acls.textBytes * ACL_TEXT_COPIES;
+export function treeBytesOf(tree: DataTree): number {
+  return tree.bytes + aclBytesOf(tree);
+}
+
+/** Unlike znodes and watches, ACLs are on the JavaScript heap. */
+export function aclBytesOf({ acls }: DataTree): number {
+  return acls.entryCount * ACL_ENTRY_BYTES + acls.textBytes * ACL_TEXT_COPIES;
 }
 
 export class Database {

@@ -112,7 +112,8 @@ export class AclTable {
   }
 
   #count(key: string, acl: readonly Acl[], sign: 1 | -1): void {
-    this.#textBytes += sign * key.length;
+    // V8 stores a whole string with two bytes per character if one character needs them.
+    this.#textBytes += sign * key.length * (/[\u0100-\uffff]/.test(key) ? 2 : 1);
     this.#entryCount += sign * acl.length;
   }
 

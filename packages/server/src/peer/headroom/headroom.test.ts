@@ -355,6 +355,26 @@ describe('full memory', () => {
     assert.deepEqual([800, 890, 800].map(refusesAt), [false, true, false]);
   });
 
+  it('is low, then full, before ACLs exhaust the JavaScript heap', () => {
+    const messages: string[] = [];
+    const headroom = new MemoryHeadroom((_level, _source, message) => messages.push(message));
+    const process = { source: '', residentBytes: 0, allocatedBytes: 0 };
+    headroom.onSample({ ...process, limitBytes: 64_000 * MIB, heapLimitBytes: 4000 * MIB });
+    const stateAt = (aclMib: number) => {
+      headroom.measure(aclMib * MIB, 0, aclMib * MIB);
+      return [headroom.level, headroom.hasReserve];
+    };
+    const expected = [
+      [0, true],
+      [1, true],
+      [2, true],
+      [2, false],
+      [0, true],
+    ];
+    assert.deepEqual([1000, 1700, 2000, 2200, 1000].map(stateAt), expected);
+    assert.match(messages.join('\n'), /distinct ACLs use 100% of their heap budget/);
+  });
+
   it('does not let cycles of deletes and creates grow the process to its limit', () => {
     const headroom = new MemoryHeadroom(() => undefined);
     let residentBytes = 890 * MIB;

@@ -11,7 +11,7 @@
 import { ErrorCode, OpCode } from '@zabra/protocol';
 import type { DiskReader } from '../../log/disk.ts';
 import { surveyDirectories } from '../../log/survey.ts';
-import type { Database } from '../../ops/database.ts';
+import { aclBytesOf, type Database } from '../../ops/database.ts';
 import { Demand, demandOf, SMALL_BYTES_MAX } from '../../ops/demand.ts';
 import type { PendingChanges } from '../../ops/pending-changes.ts';
 import type { OpRequest } from '../../ops/request.ts';
@@ -119,7 +119,7 @@ export class Headroom {
     this.disk.measure(snapshotBytes, this.#database.deletionBytes);
     // Only a znode that can be listed can be emptied.
     const listBytes = this.memory.roomForList(tree.nodes.large.longestListBytes);
-    this.memory.measure(dataBytes + listBytes, watches.bytes);
+    this.memory.measure(dataBytes + listBytes, watches.bytes, aclBytesOf(tree));
     this.#database.replyRoomBytes = this.memory.bufferBytesMax;
     if (tree.childLists.bytes > this.memory.spareBytes + listBytes) tree.childLists.clear();
     this.#checkBudget();

@@ -18,6 +18,8 @@ const GROWN_PART = 0.94;
 const ALLOCATED_PART = 0.97;
 /** Of the capacity. With less data, what was freed is contiguous enough to be reused. */
 const FRAGMENTED_PART = 1 / 4;
+/** Of the JavaScript heap's limit, which is far below the memory limit. */
+const ACL_HEAP_PART = 1 / 2;
 
 export interface MemorySample {
   readonly limitBytes: number;
@@ -26,6 +28,8 @@ export interface MemorySample {
   readonly residentBytes: number;
   /** Of heap and buffers. It falls when memory is freed, which the resident size need not. */
   readonly allocatedBytes: number;
+  /** The limit of the JavaScript heap, if there is one. */
+  readonly heapLimitBytes?: number;
 }
 
 /** What data and watches may use of a limit. */
@@ -48,6 +52,8 @@ export class MemoryHeadroom extends ResourceHeadroom {
   /** Granted by `allocate` since the sample. */
   #grantedBytes = 0;
   #usedAtSampleBytes = 0;
+  /** The fraction of their part of the heap that ACLs use. */
+  #aclRatio = 0;
 
   constructor(log: HeadroomLog) {
     super('Memory', log);
@@ -124,12 +130,16 @@ export class MemoryHeadroom extends ResourceHeadroom {
     }
   }
 
-  measure(dataBytes: number, watchBytes: number): void {
+  measure(dataBytes: number, watchBytes: number, aclBytes = 0): void {
     this.usedBytes = dataBytes + watchBytes;
     this.watchBytes = watchBytes;
     if (this.#sample === null) return;
     const capacity = this.capacityBytes;
-    const free = Math.min(capacity - this.usedBytes, this.#growableBytes(this.#sample));
+    const { heapLimitBytes = Number.POSITIVE_INFINITY } = this.#sample;
+    this.#aclRatio = aclBytes / (heapLimitBytes * ACL_HEAP_PART);
+    // Scaled to the capacity, so that the same thresholds and the same reserve apply.
+    const usedBytes = Math.max(this.usedBytes, this.#aclRatio * capacity);
+    const free = Math.min(capacity - usedBytes, this.#growableBytes(this.#sample));
     const thresholds = { lowBytes: capacity / 5, marginBytes: capacity / 64 };
     this.setHeadroom(this.isPressed ? Math.min(free, 0) : free, thresholds);
   }
@@ -144,6 +154,10 @@ export class MemoryHeadroom extends ResourceHeadroom {
   }
 
   protected describe(): string {
+    if (this.#aclRatio * this.capacityBytes > this.usedBytes) {
+      const acls = `distinct ACLs use ${Math.round(this.#aclRatio * 100)}% of their heap budget`;
+      return `${acls}. Let znodes share ACLs, or raise --max-old-space-size in NODE_OPTIONS`;
+    }
     const { limitBytes, source, residentBytes } = this.#sample as MemorySample;
     const data = `data uses ${mibText(this.usedBytes - this.watchBytes)}`;
     const watches = `watches use ${mibText(this.watchBytes)}`;
