@@ -121,6 +121,7 @@ affinity: {}
 # Overrides the default rule that spreads pods across zones.
 topologySpreadConstraints: []
 priorityClassName: ''
+# A SERVER_JVMFLAGS variable, here or in the next two values, is appended to jvmFlags.
 extraEnvVars: []
 # Names of a ConfigMap and a Secret with additional environment variables.
 extraEnvVarsCM: ''

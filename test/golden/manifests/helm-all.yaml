@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set console.enabled=true --set console.url=https://zk.example.com --set console.existingSecret=zk-console --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources 72aae0035ab31440
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set console.enabled=true --set console.url=https://zk.example.com --set console.existingSecret=zk-console --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources 3c32c95911e05e78
 ---
 # Source: zookeeper/templates/network-policy.yaml
 apiVersion: networking.k8s.io/v1
@@ -438,6 +438,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: zookeeper
   annotations:
+    zabra/chart: zookeeper
     zabra/layout: zabra
     zabra/replicas: "5"
 spec:

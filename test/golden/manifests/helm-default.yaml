@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 72aae0035ab31440
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 3c32c95911e05e78
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -135,6 +135,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: zookeeper
   annotations:
+    zabra/chart: zookeeper
     zabra/layout: zabra
     zabra/replicas: "3"
 spec:

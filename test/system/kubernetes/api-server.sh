@@ -208,4 +208,17 @@ extraDeploy:
 VALUES
 helm install extra $CHART -f "$LAB/extra.yaml" >/dev/null
 check 'extraDeploy is rendered' kubectl get configmap extra-one extra-two
+mkdir -p "$LAB/parent/charts"
+cp -r $CHART "$LAB/parent/charts/"
+printf 'apiVersion: v2\nname: parent\nversion: 1.0.0\n' >"$LAB/parent/Chart.yaml"
+helm install parent "$LAB/parent" --set zookeeper.nameOverride=zk >/dev/null
+matches 'a subchart cannot be renamed either' 'by an empty one' \
+  sh -c "helm upgrade parent $LAB/parent --set zookeeper.logLevel=WARN 2>&1"
+flags_with() {
+  helm template r $CHART --show-only templates/stateful-set.yaml --set "jvmFlags=-Da=1,$1" |
+    grep JVMFLAGS | tr -d '\n'
+}
+for set in extraEnvVarsCM=own extraEnvVarsSecret=own 'extraEnvVars[0].name=SERVER_JVMFLAGS'; do
+  matches "jvmFlags are joined with $set" 'CHART_JVMFLAGS .*name: CHART_JVMFLAGS' flags_with "$set"
+done
 lab_end

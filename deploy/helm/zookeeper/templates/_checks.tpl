@@ -148,11 +148,13 @@ ZOO_DATA_DIR cannot: their image overwrites it. */ -}}
 {{- define "zookeeper.checkName" -}}
 {{- if and .Release.IsUpgrade (not (include "zookeeper.liveSet" . | fromYaml)) -}}
 {{- $own := include "zookeeper.selector" . | fromYaml -}}
-{{- /* A parent chart may have several ensembles, under aliases. */ -}}
-{{- if not (contains "/charts/" .Template.BasePath) }}{{ $own = omit $own "app.kubernetes.io/name" }}{{ end -}}
+{{- $isSubchart := contains "/charts/" .Template.BasePath -}}
 {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items -}}
 {{- $labels := .metadata.labels | default dict -}}
-{{- if eq (toJson (mustMerge (dict) $own $labels)) (toJson $labels) -}}
+{{- /* A parent chart may have several ensembles. Their aliases stay when nameOverride changes. */ -}}
+{{- $alias := get (.metadata.annotations | default dict) "zabra/chart" | default (regexReplaceAll `-[0-9]+\.[0-9]+\..*$` (get $labels "helm.sh/chart") "") -}}
+{{- $expected := ternary $own (omit $own "app.kubernetes.io/name") (and $isSubchart (ne $alias $.Chart.Name)) -}}
+{{- if eq (toJson (mustMerge (dict) $expected $labels)) (toJson $labels) -}}
 {{- fail (printf "This upgrade would replace the StatefulSet %s by an empty one, %s. Set fullnameOverride=%s. A name of more than 50 characters cannot be kept: move the data by a backup; see docs/kubernetes-migration.md" .metadata.name (include "zookeeper.fullname" $) .metadata.name) -}}
 {{- end -}}
 {{- end -}}

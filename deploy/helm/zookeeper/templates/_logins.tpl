@@ -14,7 +14,7 @@
   "users" $users
   "passwords" (regexSplit "[,;\\s]+" ($values.serverPasswords | default "") -1 | compact)
   "isExisting" (not (empty $values.existingSecret))
-  "secret" ($values.existingSecret | default (printf "%s-%s-auth" $name $kind))
+  "secret" (tpl ($values.existingSecret | default "") $ | default (printf "%s-%s-auth" $name $kind))
   "passwordKey" (ternary "client-password" "quorum-learner-password" $isClient)
   "passwordsKey" (ternary "server-password" "quorum-server-password" $isClient)
   "enableVariable" (ternary "ZOO_ENABLE_AUTH" "ZOO_ENABLE_QUORUM_AUTH" $isClient)

@@ -19,7 +19,7 @@
 {{- end }}
 {{- $flags := .Values.jvmFlags | default "" }}
 {{- with .Values.heapSize }}{{ $flags = printf "-Xmx%dm %s" (int64 .) $flags | trim }}{{ end }}
-{{- $notes := dict "zabra/replicas" (toString (int .Values.replicaCount)) "zabra/layout" (include "zookeeper.layout" .) }}
+{{- $notes := dict "zabra/replicas" (toString (int .Values.replicaCount)) "zabra/chart" .Chart.Name "zabra/layout" (include "zookeeper.layout" .) }}
 {{- with include "zookeeper.stoppedSize" . }}
 {{- $_ := set $notes "zabra/stopped-replicas" . }}
 {{- end -}}
@@ -93,14 +93,24 @@ spec:
       containers:
       - name: zookeeper
         {{- include "zookeeper.container" . | nindent 8 }}
+        {{- $extra := .Values.extraEnvVars | default list }}
+        {{- if eq (include "zookeeper.layout" .) "bitnami" }}{{ $extra = tpl (toYaml $extra) . | fromYamlArray }}{{ end }}
+        {{- /* If the user may set SERVER_JVMFLAGS too, Kubernetes would keep only one of the values. */}}
+        {{- $isShared := or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret }}
+        {{- range $extra }}{{ $isShared = or $isShared (eq .name "SERVER_JVMFLAGS") }}{{ end }}
         command:
+        {{- if $isShared }}
+        - bash
+        - -c
+        - SERVER_JVMFLAGS="$CHART_JVMFLAGS ${SERVER_JVMFLAGS:-}" exec "$0" "$@"
+        {{- end }}
         - zabra
         - k8s
         - start
         args:
         - --members-file=/etc/zookeeper/config/members
         {{- include "zookeeper.portArguments" . | nindent 8 }}
-        env: {{- include "zookeeper.env" (dict "root" . "own" (dict "SERVER_JVMFLAGS" $flags) "extra" .Values.extraEnvVars) | nindent 8 }}
+        env: {{- include "zookeeper.env" (dict "root" . "own" (dict (ternary "CHART_JVMFLAGS" "SERVER_JVMFLAGS" (not (empty $isShared))) $flags) "extra" $extra) | nindent 8 }}
         {{- if or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret }}
         envFrom:
         {{- with .Values.extraEnvVarsCM }}
