@@ -9,7 +9,9 @@ import { after, before, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { connect, getText, type ZooKeeperClient } from '@zabra/client';
 import { startServers, type TestServers } from '../testing/index.ts';
+import { type Access, hexOf } from './access/access.ts';
 import { type RunningConsole, startConsole } from './console-server.ts';
+import { writeValue } from './znodes/editing.ts';
 
 const TOKEN = 'a-token-for-this-test';
 const WITH_TOKEN = { 'x-zabra-token': TOKEN };
@@ -134,6 +136,25 @@ it('refuses to edit a znode that was changed or recreated', async () => {
   assert.equal(await getText(zk, '/edited'), 'three');
 });
 
+it('reports an edit that overwrote a znode which was replaced after the last check', async () => {
+  await zk.create('/raced', 'old');
+  const before = await zk.getACL('/raced');
+  await zk.multi([
+    { op: 'delete', path: '/raced' },
+    { op: 'create', path: '/raced', data: 'theirs' },
+  ]);
+  const access = { client: zk, require: () => Promise.resolve(before) } as unknown as Access;
+  const seen = { path: '/raced', czxid: hexOf(before.stat.czxid), version: 0 };
+  const draft = { form: 'text', compression: 'none', isCrlf: false, text: 'mine' } as const;
+  await assert.rejects(writeValue(access, seen, draft), /overwrote theirs/);
+});
+
+it('refuses to import below an ephemeral znode in the preview', async () => {
+  await zk.create('/ephemeral', '', { ephemeral: true });
+  const request = { path: '/ephemeral/child', isDryRun: true, base64: btoa('/: x') };
+  await assert.rejects(call('import', request), /it is ephemeral/);
+});
+
 it('deletes only the znodes that it has counted', async () => {
   await zk.create('/doomed');
   const { count, fingerprint } = await call('plan-deletion', { path: '/doomed' });
@@ -186,6 +207,7 @@ it('writes nothing if an import would fail partway', async () => {
     [`/a: x\n/z: ${'x'.repeat(1_100_000)}`, /jute.maxbuffer/],
     ['/: {data: x, acl: [world:anyone:r, digest:nohash:r]}', /invalid/],
     ['/: {data: x, acl: [digest:bob:hash:r]}', /Sign in/],
+    ['/: {data: x, acl: [world:anyone:r, digest:bob:x:r]}', /instead of a password hash/],
   ] as const;
   for (const [yaml, message] of cases) {
     await assert.rejects(

@@ -1,6 +1,6 @@
 /** Creates a znode, or changes its data or ACL if the znode is still as the visitor saw it. */
 
-import { type Acl, Perms } from '@zabra/client';
+import { type Acl, Perms, type Stat } from '@zabra/client';
 import { aclOfWord } from '../../subtree/acl-text.ts';
 import { hasCode } from '../../subtree/failure.ts';
 import { type Access, hexOf } from '../access/access.ts';
@@ -49,7 +49,7 @@ async function change(
   access: Access,
   { path, czxid, version }: Seen,
   permission: number,
-  write: () => Promise<unknown>,
+  write: () => Promise<Stat>,
 ): Promise<void> {
   refuseSystem(path);
   const reason = 'it has changed since you opened it. Nothing was saved';
@@ -60,9 +60,19 @@ async function change(
   const current = permission === Perms.ADMIN ? stat.aversion : stat.version;
   // A znode that was deleted and created again may have the same version.
   if (hexOf(stat.czxid) !== czxid || current !== version) throw conflict;
-  await write().catch((error: unknown) => {
+  const written = await write().catch((error: unknown) => {
     throw hasCode(error, 'BADVERSION') ? conflict : error;
   });
+  // No write can be made conditional on the czxid.
+  if (written.czxid === stat.czxid) return;
+  const race = 'another client replaced it at the same moment, and your change overwrote theirs';
+  throw new Refusal('failed', `Saved "${path}", but ${race}. The history has both versions`);
+}
+
+/** Servers show `x` in place of a password hash that the reader may not see. */
+export function refuseMasked(word: string): void {
+  if (!/^digest:.*:x:[^:]*$/s.test(word)) return;
+  throw new Refusal('invalid', `Cannot use the ACL: "${word}" has "x" instead of a password hash`);
 }
 
 function aclOf(words: readonly string[]): Acl[] {
@@ -71,7 +81,7 @@ function aclOf(words: readonly string[]): Acl[] {
   };
   if (words.length === 0) refuse('it is empty, expected entries such as world:anyone:cdrwa');
   return words.map((word) => {
-    if (/^digest:.*:x:[^:]*$/s.test(word)) refuse(`"${word}" has "x" instead of a password hash`);
+    refuseMasked(word);
     try {
       return aclOfWord(word);
     } catch (error) {

@@ -4,12 +4,13 @@
  */
 
 import { type Acl, Perms } from '@zabra/client';
+import { aclWord } from '../../subtree/acl-text.ts';
 import { aclKey, isPublic, OPEN_KEY } from '../../subtree/comparison.ts';
 import { type Change, type TreeTarget, TreeWriter } from '../../subtree/tree-writer.ts';
 import type { Access } from '../access/access.ts';
 import { parentOf } from '../api/paths.ts';
 import { Refusal } from '../api/refusal.ts';
-import { refuseSystem } from './editing.ts';
+import { refuseMasked, refuseSystem } from './editing.ts';
 
 export class GuardedTarget implements TreeTarget {
   readonly #access: Access;
@@ -70,6 +71,7 @@ export class GuardedTarget implements TreeTarget {
   /** A dry run must find what would leave a znode under its temporary ACL. */
   async #validate(path: string, acl: readonly Acl[]): Promise<void> {
     if (this.#valid.has(aclKey(acl))) return;
+    for (const entry of acl) refuseMasked(aclWord(entry));
     if (!isPublic(acl) && this.#access.grants.ids.length === 0) {
       const reason = 'without a login, its temporary ACL would be open to everyone. Sign in';
       throw new Refusal('forbidden', `Cannot write the protected znode "${path}": ${reason}`);
@@ -87,7 +89,10 @@ export class GuardedTarget implements TreeTarget {
   async #require(path: string, permission: number, action: string): Promise<void> {
     const key = `${permission} ${path}`;
     if (this.#owned.has(path) || this.#permitted.has(key)) return;
-    await this.#access.require(path, permission, action);
+    const { stat } = await this.#access.require(path, permission, action);
+    if (permission === Perms.CREATE && stat.ephemeralOwner !== 0n) {
+      throw new Refusal('invalid', `Cannot ${action} "${path}": it is ephemeral`);
+    }
     this.#permitted.add(key);
   }
 }
