@@ -138,13 +138,13 @@ it('refuses to edit a znode that was changed or recreated', async () => {
 
 it('reports an edit that overwrote a znode which was replaced after the last check', async () => {
   await zk.create('/raced', 'old');
-  const before = await zk.getACL('/raced');
+  const checked = await zk.getACL('/raced');
   await zk.multi([
     { op: 'delete', path: '/raced' },
     { op: 'create', path: '/raced', data: 'theirs' },
   ]);
-  const access = { client: zk, require: () => Promise.resolve(before) } as unknown as Access;
-  const seen = { path: '/raced', czxid: hexOf(before.stat.czxid), version: 0 };
+  const access = { client: zk, require: () => Promise.resolve(checked) } as unknown as Access;
+  const seen = { path: '/raced', czxid: hexOf(checked.stat.czxid), version: 0 };
   const draft = { form: 'text', compression: 'none', isCrlf: false, text: 'mine' } as const;
   await assert.rejects(writeValue(access, seen, draft), /overwrote theirs/);
 });
