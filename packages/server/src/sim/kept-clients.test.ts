@@ -88,7 +88,7 @@ describe('pipelining clients of the other members lose no request', () => {
 });
 
 it('no guarantee breaks when members crash repeatedly, also during elections', () => {
-  const seeds = process.env['ZABRA_NIGHT'] === '1' ? 2000 : 20;
+  const seeds = process.env['ZABRA_NIGHT'] === '1' ? 5000 : 20;
   for (let seed = 1; seed <= seeds; seed++) {
     assert.equal(simulate(seed, null, crashingPlan(seed)).failure, null, `seed ${seed}`);
   }
