@@ -217,7 +217,7 @@ trial(
   },
 );
 
-trial('greedy readers are disconnected before a full member is killed', async (t) => {
+trial('greedy reads are refused before a full member is killed', async (t) => {
   await t.withClient((client) => client.create('/big', new Uint8Array(1_000_000)));
   await t.fillUp(new Filling('/data', 500_000), 500_000);
   await t.withClient(async (client) => {
@@ -228,7 +228,9 @@ trial('greedy readers are disconnected before a full member is killed', async (t
       ...Array.from({ length: 200 }, () => client.getData('/big')),
       client.setData('/', ''),
     ]);
-    assert.equal(results.at(-1)?.status, 'rejected');
+    const outcomes = results.map((one) => ('reason' in one ? one.reason.code : 'OK'));
+    assert.deepEqual([outcomes.shift(), outcomes.pop()], ['OK', 'OK']);
+    assert.deepEqual(new Set(outcomes), new Set(['OK', 'OPERATIONTIMEOUT']));
   });
   t.checkAlive('greedy readers');
 });
