@@ -1,10 +1,11 @@
 /**
- * The limit: an upper bound on write throughput for this runtime and disk. Frames arrive through
+ * The limit: an upper bound on write performance for this runtime and disk. Frames arrive through
  * the server's own loop and network code, are written by its own disk code (bypassing the page
- * cache, with one sync in flight), and are then answered. There is no tree, no consensus, and no
+ * cache, with one sync in flight), and are then answered. Several servers exchange Zab's messages:
+ * request, proposal, acknowledgement and commit. There is no tree, no election, no checksum, and no
  * session handling beyond the handshake.
  *
- *   limit.js DIRECTORY     an empty directory for the file; the port is sent to the parent
+ *   limit.js DIRECTORY ID COUNT [LEADER-PORT]     ID 0 leads; the ports are sent to the parent
  */
 
 import {
@@ -12,6 +13,7 @@ import {
   type FrameSink,
   JuteReader,
   JuteWriter,
+  RingQueue,
   readConnectRequest,
   writeConnectResponse,
 } from '@zabra/protocol';
@@ -30,16 +32,18 @@ const FRAME_BYTES_MAX = 1 << 20;
 /** Length, header and Stat: the answer to `setData`. */
 const ANSWER_BYTES = 4 + 16 + 68;
 
-/** What is written at once, and who is to be told. */
-class Batch {
-  readonly bytes = new JuteWriter(1 << 20);
-  readonly connections: Connection[] = [];
-  readonly xids: number[] = [];
-}
+/**
+ * A frame between servers starts with the ID of the server whose client sent the write that
+ * follows, or with PROGRESS and the number of writes that are acknowledged or committed.
+ */
+const PROGRESS = -1;
+
+const [directory = '', ...numbers] = process.argv.slice(2);
+const [ownId = 0, serverCount = 1, leaderPort = 0] = numbers.map(Number);
 
 class Connection implements Output {
   readonly id: number;
-  readonly lane = 'client';
+  readonly lane: Output['lane'];
   readonly bytes = new JuteWriter();
   readonly reader: FrameReader;
   closeAfterFlush = false;
@@ -48,9 +52,12 @@ class Connection implements Output {
   pauseReading = false;
   touched = false;
   unsentBytes = 0;
+  /** The last PROGRESS received. */
+  progress = 0;
 
-  constructor(id: number, onFrame: FrameSink['onFrame']) {
+  constructor(id: number, lane: Output['lane'], onFrame: FrameSink['onFrame']) {
     this.id = id;
+    this.lane = lane;
     const onFrameError = (): void => {
       this.destroy = true;
     };
@@ -61,8 +68,18 @@ class Connection implements Output {
 class Limit implements Machine {
   readonly ready = new Ready();
   readonly #connections = new Map<number, Connection>();
-  #gathering = new Batch();
-  #writing = new Batch();
+  readonly #links: Connection[] = [];
+  readonly #ports: Partial<Record<ListenKind, number>> = {};
+  readonly #reader = new JuteReader();
+  /** The unanswered requests of this server's clients. */
+  readonly #requests = new RingQueue<{ connection: Connection; xid: number }>();
+  /** The server that each uncommitted write came from. */
+  readonly #origins = new RingQueue<number>();
+  #gathering = new JuteWriter(1 << 20);
+  #writing = new JuteWriter(1 << 20);
+  #writingUpTo = 0;
+  #synced = 0;
+  #committed = 0;
   #isWriting = true;
   #position = 0;
   #sizeBytes = PREALLOCATED_BYTES;
@@ -71,17 +88,25 @@ class Limit implements Machine {
   start(): void {
     const file = { name: LOG, preallocateBytes: this.#sizeBytes, bytes: new Uint8Array(0) };
     this.ready.disk.push({ kind: 'create', token: this.#token, directory: 'log', ...file });
-    this.ready.listens.push({ kind: 'client', host: '127.0.0.1', port: 0, open: true });
+    if (ownId === 0) return this.#listen('quorum');
+    const output = this.onLinkOpen();
+    this.ready.dials.push({ output, kind: 'quorum', host: '127.0.0.1', port: leaderPort });
   }
 
-  onListening(_kind: ListenKind, _host: string, port: number): void {
-    process.send?.(port);
+  onDialed(): void {
+    this.#listen('client');
+  }
+
+  onListening(kind: ListenKind, _host: string, port: number): void {
+    this.#ports[kind] = port;
+    if (kind === 'client') process.send?.(this.#ports);
+    else this.#listen('client');
   }
 
   onClientOpen(): Output {
     const id = this.#connections.size;
     let isOpen = false;
-    const connection = new Connection(id, (buffer, start, end) => {
+    const connection = new Connection(id, 'client', (buffer, start, end) => {
       if (isOpen) this.#onRequest(connection, buffer, start, end);
       else this.#onConnect(connection, buffer, start, end);
       isOpen = true;
@@ -96,10 +121,11 @@ class Limit implements Machine {
   }
 
   flushLog(): void {
-    if (this.#isWriting || this.#gathering.xids.length === 0) return;
+    if (this.#isWriting || this.#gathering.position === 0) return;
+    this.#writingUpTo = this.#committed + this.#origins.length;
     [this.#gathering, this.#writing] = [this.#writing, this.#gathering];
     this.#isWriting = true;
-    const { buffer, position: length } = this.#writing.bytes;
+    const { buffer, position: length } = this.#writing;
     const position = this.#position;
     this.#position += length;
     const isFull = this.#position + BLOCK_BYTES > this.#sizeBytes;
@@ -119,19 +145,10 @@ class Limit implements Machine {
   onDisk(_token: number, error: string | null): void {
     if (error !== null) throw new Error(error);
     this.#isWriting = false;
-    const { bytes, connections, xids } = this.#writing;
-    for (let index = 0; index < xids.length; index++) {
-      const connection = connections[index] as Connection;
-      const w = connection.bytes;
-      const at = w.reserve(ANSWER_BYTES);
-      w.patchInt(at, ANSWER_BYTES - 4);
-      w.patchInt(at + 4, xids[index] as number);
-      w.patchInt(at + 16, 0);
-      this.ready.touch(connection);
-    }
-    bytes.reset();
-    connections.length = 0;
-    xids.length = 0;
+    this.#writing.reset();
+    this.#synced = this.#writingUpTo;
+    if (ownId === 0) this.#commitAcknowledged();
+    else this.#sendProgress(this.#synced);
   }
 
   onListenFailed(_kind: ListenKind, host: string, port: number, reason: string): void {
@@ -139,7 +156,22 @@ class Limit implements Machine {
   }
 
   onLinkOpen(): Output {
-    throw new Error('There are no other servers');
+    const link = new Connection(this.#links.length, 'link', (buffer, start, end) => {
+      const origin = this.#reader.reset(buffer, start, end).int();
+      if (origin !== PROGRESS) this.#log(origin, buffer, start + 4, end);
+      else {
+        link.progress = this.#reader.int();
+        if (ownId === 0) this.#commitAcknowledged();
+        else this.#commit(link.progress);
+      }
+      return true;
+    });
+    this.#links.push(link);
+    return link;
+  }
+
+  onLinkBytes(id: number, buffer: Uint8Array, start: number, end: number): void {
+    this.#links[id]?.reader.push(buffer, start, end);
   }
 
   stop(): void {}
@@ -147,10 +179,12 @@ class Limit implements Machine {
   onConfigStored(): void {}
   onSaslAnswer(): void {}
   onClientClosed(): void {}
-  onDialed(): void {}
-  onLinkBytes(): void {}
   onLinkClosed(): void {}
   endTurn(): void {}
+
+  #listen(kind: ListenKind): void {
+    this.ready.listens.push({ kind, host: '127.0.0.1', port: 0, open: true });
+  }
 
   #onConnect(connection: Connection, buffer: Uint8Array, start: number, end: number): void {
     const request = readConnectRequest(new JuteReader().reset(buffer, start, end));
@@ -162,15 +196,55 @@ class Limit implements Machine {
   }
 
   #onRequest(connection: Connection, buffer: Uint8Array, start: number, end: number): void {
-    const { bytes, connections, xids } = this.#gathering;
-    const at = bytes.position;
-    bytes.range(buffer, start, end);
-    connections.push(connection);
-    xids.push(bytes.view.getInt32(at + 4));
+    this.#requests.push({ connection, xid: this.#reader.reset(buffer, start, end).int() });
+    if (ownId === 0) this.#log(ownId, buffer, start, end);
+    else this.#sendWrite(ownId, buffer, start, end);
+  }
+
+  #log(origin: number, buffer: Uint8Array, start: number, end: number): void {
+    this.#gathering.range(buffer, start, end);
+    this.#origins.push(origin);
+    if (ownId === 0) this.#sendWrite(origin, buffer, start, end);
+  }
+
+  #commitAcknowledged(): void {
+    const counts = [this.#synced, ...this.#links.map(({ progress }) => progress)];
+    const count = counts.sort((a, b) => b - a)[serverCount >> 1] ?? 0;
+    if (count <= this.#committed) return;
+    this.#sendProgress(count);
+    this.#commit(count);
+  }
+
+  #commit(count: number): void {
+    for (; this.#committed < count; this.#committed++) {
+      const request = this.#origins.shift() === ownId ? this.#requests.shift() : undefined;
+      if (request === undefined) continue;
+      const w = request.connection.bytes;
+      const at = w.reserve(ANSWER_BYTES);
+      w.patchInt(at, ANSWER_BYTES - 4);
+      w.patchInt(at + 4, request.xid);
+      w.patchInt(at + 16, 0);
+      this.ready.touch(request.connection);
+    }
+  }
+
+  #sendWrite(origin: number, buffer: Uint8Array, start: number, end: number): void {
+    for (const link of this.#links) {
+      link.bytes.int(4 + end - start);
+      link.bytes.int(origin);
+      link.bytes.raw(buffer, start, end);
+      this.ready.touch(link);
+    }
+  }
+
+  #sendProgress(count: number): void {
+    for (const link of this.#links) {
+      for (const int of [8, PROGRESS, count]) link.bytes.int(int);
+      this.ready.touch(link);
+    }
   }
 }
 
-const directory = process.argv[2] as string;
 const disk = new FileDisk({
   paths: { log: directory, snap: directory },
   writesDirectly: true,

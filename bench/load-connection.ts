@@ -5,6 +5,7 @@
  */
 
 import { connect, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
 import { JuteWriter } from '@zabra/protocol';
 import { FrameSplitter, openSession } from './raw-session.ts';
 
@@ -36,8 +37,11 @@ export class LoadConnection {
   #latencies: number[] = [];
   #sampleEvery = 16;
 
-  async open(port: number): Promise<void> {
-    const socket = connect({ port, host: '127.0.0.1', noDelay: true });
+  /** Uses TLS if `ca`, the certificate to trust, is given. */
+  async open(port: number, ca?: string): Promise<void> {
+    const address = { port, host: '127.0.0.1' };
+    const socket = ca === undefined ? connect(address) : connectTls({ ...address, ca });
+    socket.setNoDelay();
     this.#socket = socket;
     await openSession(socket);
     socket.on('data', (chunk: Buffer) => this.#onData(chunk));

@@ -7,20 +7,24 @@
  *   npm run bench                       all workloads
  *     --rounds N (5)  --seconds S (2)   number of slices per system, and their length
  *     --warm-up S (8)                   seconds of unmeasured load on each system
+ *     --only PATTERN                    only matching workloads, such as "1 x 1.*servers: 3"
+ *     --sync-ms MS                      adds a delay to each sync of every server; needs `cc`
+ *     --tls                             TLS between members and to clients
  *     --out FILE                        also writes the table, as Markdown
  *   npm run bench -- --guard            the quick workloads, shorter; fails if a ratio dropped
  *     --keep                            stores this run's ratios as the baseline instead
  */
 
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { cpus } from 'node:os';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ROOT as CHECKOUT } from '../test/integration/process/server-process.ts';
+import { type Conditions, makeTls, PRODUCTION_JVM, slowSyncs } from './conditions.ts';
 import { javaVersion, median, numberOf } from './figures.ts';
 import { type Ratios, verdictsOf } from './guard.ts';
-import { LimitProcess } from './limit-process.ts';
+import { LimitProcesses } from './limit-process.ts';
 import { type BenchShape, FULL_SHAPES, QUICK_SHAPES } from './shapes.ts';
 import { Side, type Slice } from './side.ts';
 
@@ -40,6 +44,9 @@ const { values } = parseArgs({
     rounds: { type: 'string' },
     seconds: { type: 'string' },
     'warm-up': { type: 'string' },
+    only: { type: 'string', default: '' },
+    'sync-ms': { type: 'string', default: '0' },
+    tls: { type: 'boolean', default: false },
     out: { type: 'string' },
   },
 });
@@ -48,12 +55,21 @@ const isGuard = values.guard || values.keep;
 const roundCount = numberOf('--rounds', values.rounds ?? '5', isGuard ? 5 : 1);
 const sliceSeconds = numberOf('--seconds', values.seconds ?? (isGuard ? '1.5' : '2'), 0.1);
 const warmUpSeconds = numberOf('--warm-up', values['warm-up'] ?? (isGuard ? '1.5' : '8'), 0);
-const SIDES: readonly SideName[] = ['zabra', 'apache', 'limit'];
+const syncMs = numberOf('--sync-ms', values['sync-ms'], 0);
+const directory = mkdtempSync(join(tmpdir(), 'zabra-bench-'));
+process.on('exit', () => rmSync(directory, { recursive: true }));
+const conditions: Conditions = {
+  environment: { ...PRODUCTION_JVM, ...(syncMs > 0 ? slowSyncs(directory, syncMs) : {}) },
+  tls: values.tls ? makeTls(directory) : null,
+};
+/** The limit has no TLS. The guard omits it, because that ratio depends much on the disk. */
+const SIDES: readonly SideName[] =
+  isGuard || values.tls ? ['zabra', 'apache'] : ['zabra', 'apache', 'limit'];
 const KEPT = join(CHECKOUT, 'bench/ratios.json');
 
 async function startSide(name: SideName, servers: number): Promise<Side> {
-  if (name === 'limit') return await Side.of(await LimitProcess.start());
-  return await Side.start(name === 'zabra' ? name : 'apache-3.9.5', servers);
+  if (name === 'limit') return Side.of(await LimitProcesses.start(servers, conditions.environment));
+  return await Side.start(name === 'zabra' ? name : 'apache-3.9.5', servers, conditions);
 }
 
 /** Adds so many slices of each side; the sides take turns. */
@@ -76,7 +92,7 @@ async function measure(
 
 /** With servers of their own. */
 async function measureAll(comparisons: readonly Comparison[], count: number): Promise<void> {
-  for (const servers of [1, 3]) {
+  for (const servers of new Set(comparisons.map(({ shape }) => shape.servers))) {
     const sides = new Map<SideName, Side>();
     try {
       for (const name of SIDES) sides.set(name, await startSide(name, servers));
@@ -162,11 +178,12 @@ async function main(): Promise<void> {
     cwd: CHECKOUT,
     stdio: 'inherit',
   });
-  const shapes = values.quick || isGuard ? QUICK_SHAPES : FULL_SHAPES;
+  const shapes = (values.quick || isGuard ? QUICK_SHAPES : FULL_SHAPES).filter(
+    ({ name, servers }) => new RegExp(values.only).test(`${name}, servers: ${servers}`),
+  );
+  if (shapes.length === 0) throw new Error(`No workload matches --only "${values.only}"`);
   const comparisons = shapes.map((shape) => {
-    // How far from it we are is the disk's affair as well: that no fault of ours changes.
-    const hasLimit = shape.payloadBytes > 0 && !isGuard;
-    const names = hasLimit ? SIDES : SIDES.filter((name) => name !== 'limit');
+    const names = SIDES.filter((name) => name !== 'limit' || shape.payloadBytes > 0);
     return { shape, slices: new Map(names.map((name) => [name, [] as Slice[]])) };
   });
   // Two starts of a server differ more than two slices of one, so the guard starts them each time.
@@ -176,8 +193,7 @@ async function main(): Promise<void> {
   const about =
     `Apache ZooKeeper 3.9.5 on ${machine} shared by servers and load generator, fsync on, ` +
     `medians of ${roundCount} alternating slices of ${sliceSeconds} s after ${warmUpSeconds} s ` +
-    'of warm-up each. The limit is one process that writes and answers the same frames and does ' +
-    'nothing else; it is also the reference for three servers.\n';
+    `of warm-up each. Delay of each sync: ${syncMs} ms. TLS: ${values.tls ? 'on' : 'off'}.\n`;
   const text = `${about}\n${tableOf(comparisons)}`;
   process.stdout.write(text);
   if (values.out !== undefined) writeFileSync(values.out, text);

@@ -14,6 +14,7 @@ import { TestEnsemble } from '../test/integration/process/ensemble.ts';
 import { askSrvr } from '../test/integration/process/four-letter-word.ts';
 import type { ServerKind } from '../test/integration/process/server-process.ts';
 import { javaVersion, median, numberOf } from './figures.ts';
+import { PRODUCTION_JVM } from './conditions.ts';
 import type { Outcome } from './overload-loads.ts';
 import { usageOf } from './process-usage.ts';
 
@@ -27,8 +28,6 @@ const SCENARIOS = [
 ] as const;
 type Scenario = (typeof SCENARIOS)[number];
 
-/** The test harness starts a JVM for a short life; a benchmark needs the production settings. */
-const JAVA_OPTIONS = '-XX:TieredStopAtLevel=4 -XX:-UseSerialGC -XX:+UseG1GC -Xmx1g';
 /** Background work that one side's round has left does not reach into the other's. */
 const REST_MS = 300;
 
@@ -86,7 +85,7 @@ class Contender {
     const ensemble = await TestEnsemble.create({
       kinds: [kind, kind, kind],
       extra: ['clientPortListenBacklog=4096'],
-      environment: { _JAVA_OPTIONS: JAVA_OPTIONS },
+      environment: PRODUCTION_JVM,
     });
     return new Contender(ensemble);
   }

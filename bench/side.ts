@@ -4,16 +4,21 @@
  * are independent of each other.
  */
 
+import { appendFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { OpCode } from '@zabra/protocol';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { TestEnsemble } from '../test/integration/process/ensemble.ts';
 import type { ServerKind, ServerProcess } from '../test/integration/process/server-process.ts';
+import { PLAIN } from './conditions.ts';
 import { median, quantile } from './figures.ts';
 import { LoadConnection } from './load-connection.ts';
 import { usageOf } from './process-usage.ts';
 import { type BenchShape, createKey, KEYS } from './shapes.ts';
 
 export interface Slice {
+  /** All operations, including those that were still in flight at the end. */
+  readonly count: number;
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
@@ -32,18 +37,31 @@ export interface Servers {
 export class Side<Ensemble extends Servers = Servers> {
   readonly ensemble: Ensemble;
   #connections: LoadConnection[] = [];
+  #secure: { readonly ports: readonly number[]; readonly ca: string } | null = null;
 
   private constructor(ensemble: Ensemble) {
     this.ensemble = ensemble;
   }
 
-  static async start(kind: ServerKind, servers: number): Promise<Side<TestEnsemble>> {
+  static async start(
+    kind: ServerKind,
+    servers: number,
+    { environment, tls } = PLAIN,
+  ): Promise<Side<TestEnsemble>> {
     const ensemble = await TestEnsemble.create({
       kinds: Array.from({ length: servers }, () => kind),
-      extra: ['globalOutstandingLimit=100000'],
+      extra: ['globalOutstandingLimit=100000', ...(tls?.configLines ?? [])],
+      environment,
     });
+    const securePorts = tls === null ? [] : await freePorts(servers);
+    for (const [index, port] of securePorts.entries()) {
+      const lines = `secureClientPortAddress=127.0.0.1\nsecureClientPort=${port}\n`;
+      appendFileSync(ensemble.servers[index]?.configFile as string, lines);
+    }
     await ensemble.start();
-    return await Side.of(ensemble);
+    const side = await Side.of(ensemble);
+    if (tls !== null) side.#secure = { ports: securePorts, ca: tls.ca };
+    return side;
   }
 
   /** With servers that serve, and have nothing yet. */
@@ -57,10 +75,10 @@ export class Side<Ensemble extends Servers = Servers> {
   }
 
   async connect(count: number): Promise<void> {
-    const { servers } = this.ensemble;
+    const ports = this.#secure?.ports ?? this.ensemble.servers.map(({ clientPort }) => clientPort);
     for (let index = 0; index < count; index++) {
       const connection = new LoadConnection();
-      await connection.open(servers[index % servers.length]?.clientPort as number);
+      await connection.open(ports[index % ports.length] as number, this.#secure?.ca);
       this.#connections.push(connection);
     }
   }
@@ -90,6 +108,7 @@ export class Side<Ensemble extends Servers = Servers> {
     const payloadBytes = replies * shape.payloadBytes * pids.length;
     const writtenBytes = after.writtenBytes - before.writtenBytes || payloadBytes;
     return {
+      count: replies + connections.reduce((sum, connection) => sum + connection.take().replies, 0),
       perSecond: replies / elapsed,
       p50Ms: median(latencies),
       p99Ms: quantile(latencies, 0.99),

@@ -1,0 +1,50 @@
+/** The conditions that a benchmark imposes equally on every system: JVM options, syncs and TLS. */
+
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { Authority, CN, writePem } from '#server/io/tls/certificates.test-kit.js';
+import { ROOT } from '../test/integration/process/server-process.ts';
+
+/** The tests start JVMs without the optimizing compiler; a benchmark needs the usual settings. */
+export const PRODUCTION_JVM = {
+  _JAVA_OPTIONS: '-XX:TieredStopAtLevel=4 -XX:-UseSerialGC -XX:+UseG1GC -Xmx1g',
+};
+
+export interface Conditions {
+  readonly environment: Readonly<Record<string, string>>;
+  /** For TLS between members and to clients; null without TLS. */
+  readonly tls: Tls | null;
+}
+
+interface Tls {
+  /** The certificate that clients trust. */
+  readonly ca: string;
+  readonly configLines: readonly string[];
+}
+
+export const PLAIN: Conditions = { environment: PRODUCTION_JVM, tls: null };
+
+/** Compiles `slow-sync.c` into `directory`, and returns the variables that preload it. */
+export function slowSyncs(directory: string, delayMs: number): Record<string, string> {
+  const library = join(directory, 'slow-sync.so');
+  const delay = `-DSYNC_DELAY_US=${Math.round(delayMs * 1000)}`;
+  const source = join(ROOT, 'bench/slow-sync.c');
+  execFileSync('cc', ['-O2', '-shared', '-fPIC', delay, '-o', library, source, '-ldl']);
+  // Writes through io_uring would bypass the library.
+  return { LD_PRELOAD: library, UV_USE_IO_URING: '0' };
+}
+
+/** Writes a key store and a trust store into `directory`. */
+export function makeTls(directory: string): Tls {
+  const authority = new Authority();
+  const key = authority.issue({ subject: [[CN, 'localhost']], ips: ['127.0.0.1'] });
+  const keyStore = writePem(directory, 'key.pem', key);
+  const trustStore = writePem(directory, 'ca.pem', authority.pem);
+  const stores = ['ssl', 'ssl.quorum'].flatMap((prefix) => [
+    `${prefix}.keyStore.location=${keyStore}`,
+    `${prefix}.trustStore.location=${trustStore}`,
+  ]);
+  const netty = 'serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory';
+  const configLines = [...stores, netty, 'sslQuorum=true', 'ssl.clientAuth=none'];
+  return { ca: authority.pem, configLines };
+}
