@@ -56,7 +56,7 @@ test('Watermark never loses a synced value in a power cut', () => {
     let zxid = 4;
     for (let round = prng.below(60); round > 0; round--) {
       watermark.onSynced(++zxid);
-      watermark.flush(prng.chance(1, 2));
+      watermark.flush(prng.chance(1, 2), zxid * 5);
       if (prng.chance(1, 4)) {
         const raised = zxid;
         watermark.settle(() => {
@@ -85,22 +85,32 @@ test('Watermark is written after each sync when idle, rarely under load, then sy
   watermark.beforeSegment(1, 1, ZXID_NONE, 0);
   complete();
   watermark.onSynced(1);
-  watermark.flush(false);
+  watermark.flush(false, 0);
   complete();
   assert.equal(readWatermark(disk)?.syncedZxid, 1);
   const before = disk.submittedCount;
   for (let zxid = 2; zxid < 82; zxid++) {
     watermark.onSynced(zxid);
-    watermark.flush(true);
+    // A single writer leaves the log idle after each sync.
+    watermark.flush(zxid < 42, zxid / 2);
     complete();
   }
   assert.equal(disk.submittedCount - before, 10);
+  watermark.onSynced(82);
+  for (const [nowMs, syncedZxid] of [
+    [60, 81],
+    [61, 82],
+  ] as const) {
+    watermark.flush(false, nowMs);
+    complete();
+    assert.equal(readWatermark(disk)?.syncedZxid, syncedZxid);
+  }
   for (let turn = 0; turn < 60; turn++) {
-    watermark.flush(false);
+    watermark.flush(false, 100 + turn);
     complete();
   }
   disk.cutPower(prng);
-  assert.equal(readWatermark(disk)?.syncedZxid, 81);
+  assert.equal(readWatermark(disk)?.syncedZxid, 82);
 });
 
 test('Watermark records no synced zxid when forceSync is off', () => {

@@ -205,12 +205,15 @@ export class Storage {
     return this.#sink === null ? this.#work.openHistory(afterZxid, untilZxid, isPreferred) : null;
   }
 
-  /** Call at the end of a turn. Submits the appended entries, unless a sync is in flight. */
-  flush(): void {
+  /**
+   * Call at the end of a turn. Submits the appended entries, unless a sync is in flight. Without a
+   * time, the watermark is never postponed.
+   */
+  flush(nowMs = Number.POSITIVE_INFINITY): void {
     this.#tellKept();
     if (this.failure !== null || this.#sink !== null) return;
     this.txnLog.flush();
-    this.#watermark.flush(this.txnLog.isBusy);
+    this.#watermark.flush(this.txnLog.isBusy, nowMs);
   }
 
   /** Returns a token. Memory changes at once, but the epoch may be sent only after `onStored`. */

@@ -37,10 +37,9 @@
  * - The next log file begins a new epoch.
  *
  * The watermark uses the same disk queue as the log, and is written after the log entries. It
- * usually has no sync of its own. If the log is idle, the watermark is written after each completed
- * log sync. If the log is busy, the watermark is written every few log syncs. An update never
- * overwrites the slot that is known to be on stable storage. A torn write therefore loses only the
- * latest update.
+ * usually has no sync of its own. It is written every few log syncs, and when the log becomes idle
+ * unless it was written just before. An update never overwrites the slot that is known to be on
+ * stable storage. A torn write therefore loses only the latest update.
  */
 
 import { EMPTY_BYTES, type JuteReader, ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
@@ -55,6 +54,8 @@ const RECORD: RecordKind = { magic: 0x5a424d4b, version: 4, oldestReader: 1 };
 const SLOT_BYTES = 4096;
 /** Under load, one write of the watermark per this many syncs of the log. */
 const SYNCS_PER_WRITE = 8;
+/** The log is idle between the writes of a single client, which must not cause one each. */
+const IDLE_WRITE_INTERVAL_MS = 20;
 /** One in this many writes of the watermark is synced. */
 const WRITES_PER_SYNC = 32;
 /** The watermark is synced after this many idle turns. */
@@ -123,6 +124,7 @@ export class Watermark {
   #unsyncedWrites = 0;
   #idleTurns = 0;
   #isWriting = false;
+  #idleWriteAtMs = 0;
   /** The sequence of the last completed synced write; 0 if this file has had none. */
   #durableSequence = 0;
   /** Returns the server's current checkpoint, or null if the log would not reproduce its state. */
@@ -260,11 +262,14 @@ export class Watermark {
   }
 
   /** Call at the end of a turn, after the log's own requests. */
-  flush(isBusy: boolean): void {
+  flush(isBusy: boolean, nowMs: number): void {
     this.#idleTurns = isBusy ? 0 : this.#idleTurns + 1;
     if (!this.#isInForce || this.#isWriting) return;
     if (this.#unwrittenSyncs > 0) {
-      if (!isBusy || this.#unwrittenSyncs >= SYNCS_PER_WRITE) this.#writeLazily();
+      const isIdle = !isBusy && nowMs >= this.#idleWriteAtMs;
+      if (!isIdle && this.#unwrittenSyncs < SYNCS_PER_WRITE) return;
+      this.#idleWriteAtMs = nowMs + IDLE_WRITE_INTERVAL_MS;
+      this.#writeLazily();
     } else if (this.#unsyncedWrites > 0 && this.#idleTurns >= IDLE_TURNS) {
       this.#write(true, nothing);
     }

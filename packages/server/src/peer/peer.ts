@@ -217,7 +217,7 @@ export class Peer {
 
   /** Moves pending log entries to `ready.disk` unless a write is in flight; see `machine.ts`. */
   flushLog(): void {
-    if (!this.#server.isLoading) this.#server.disk.flush();
+    if (!this.#server.isLoading) this.#server.disk.flush(this.#server.nowMs());
   }
 
   /** Last call of every turn: timers, slices of long work, and what was logged goes to the disk. */
