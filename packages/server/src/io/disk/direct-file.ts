@@ -28,7 +28,6 @@ const open = promisify(fs.open);
 const close = promisify(fs.close);
 const fstat = promisify(fs.fstat);
 const read = promisify(fs.read);
-const write = promisify(fs.write);
 
 const { O_RDONLY, O_WRONLY } = fs.constants;
 /** 0 where the system has no such flag. */
@@ -150,19 +149,20 @@ export class DirectFile {
   }
 
   /** Writes the first `bytes` of the staging buffer. A full device may accept only some blocks. */
-  async #put(bytes: number, position: number): Promise<void> {
-    for (let done = 0; done < bytes; ) {
-      const { bytesWritten } = await write(
-        this.#fd,
-        this.#stage,
-        done,
-        bytes - done,
-        position + done,
-      );
-      const whole = bytesWritten - (bytesWritten % BLOCK_BYTES);
-      if (whole === 0) throw new Error(`ENOSPC: ${bytesWritten} of ${bytes - done} bytes written`);
-      done += whole;
-    }
+  #put(bytes: number, position: number): Promise<void> {
+    // Every write passes through here, and `promisify` with an async loop costs several promises.
+    return new Promise((resolve, reject) => {
+      const writeFrom = (done: number): void => {
+        if (done === bytes) return resolve();
+        fs.write(this.#fd, this.#stage, done, bytes - done, position + done, (error, written) => {
+          if (error !== null) return reject(error);
+          const whole = written - (written % BLOCK_BYTES);
+          if (whole > 0) writeFrom(done + whole);
+          else reject(new Error(`ENOSPC: ${written} of ${bytes - done} bytes written`));
+        });
+      };
+      writeFrom(0);
+    });
   }
 }
 

@@ -127,7 +127,7 @@ export class DiskChannel {
     }
   }
 
-  async #carryOut(request: DiskChange): Promise<void> {
+  #carryOut(request: DiskChange): Promise<void> {
     switch (request.kind) {
       case 'create':
         return this.#put(request, CREATING_PREFIX + request.name, request.preallocateBytes);
@@ -143,8 +143,7 @@ export class DiskChannel {
       case 'remove':
         return this.#remove(request.names);
       case 'sync':
-        await this.#sync(request.name);
-        return this.#syncDirectory();
+        return this.#sync(request.name).then(() => this.#syncDirectory());
       default:
         return unreachable(request);
     }
@@ -178,9 +177,16 @@ export class DiskChannel {
     if (request.growToBytes > 0) await this.#grow(file, request.growToBytes);
     const pieces = request.pieces.filter((piece) => piece.length > 0);
     if (request.sync && O_DSYNC !== 0 && !this.#dirty.has(file.name)) {
-      const stage = file.mayBeDirect ? this.#stage : null;
-      if (stage !== null && (await this.#writeDirect(file, pieces, request.position, stage)))
-        return;
+      const { position } = request;
+      const bytes = pieces.reduce((sum, piece) => sum + piece.length, 0);
+      if (file.mayBeDirect && file.direct?.takes(position, bytes) !== true) {
+        await this.#reopenDirect(file, position);
+      }
+      if (file.direct?.takes(position, bytes) === true) {
+        if (await file.direct.write(pieces, position)) return;
+        await this.#closeDirect(file);
+        file.mayBeDirect = false;
+      }
       if (file.syncFd < 0) file.syncFd = await open(this.#path(file.name), O_WRONLY | O_DSYNC);
       await writeAll(file.syncFd, pieces, request.position);
       return;
@@ -193,24 +199,11 @@ export class DiskChannel {
     this.#dirty.delete(file.name);
   }
 
-  /** Returns false if the caller must use a buffered write. */
-  async #writeDirect(
-    file: OpenFile,
-    pieces: Uint8Array[],
-    position: number,
-    stage: Uint8Array,
-  ): Promise<boolean> {
-    const bytes = pieces.reduce((sum, piece) => sum + piece.length, 0);
-    if (file.direct?.takes(position, bytes) !== true) {
-      await this.#closeDirect(file);
-      file.direct = await DirectFile.open(this.#path(file.name), position, stage);
-      if (file.direct === null) file.mayBeDirect = false;
-    }
-    if (file.direct?.takes(position, bytes) !== true) return false;
-    if (await file.direct.write(pieces, position)) return true;
+  async #reopenDirect(file: OpenFile, position: number): Promise<void> {
     await this.#closeDirect(file);
-    file.mayBeDirect = false;
-    return false;
+    const stage = this.#stage;
+    if (stage !== null) file.direct = await DirectFile.open(this.#path(file.name), position, stage);
+    file.mayBeDirect = file.direct !== null;
   }
 
   async #closeDirect(file: OpenFile): Promise<void> {
