@@ -1,14 +1,16 @@
 /**
- * Counts what one write costs each of three members: instructions in user mode and system calls
- * (with Valgrind's callgrind), and bytes allocated on the JavaScript heap (from V8's GC log).
- * Unlike times, these counts hardly depend on what else the machine does. Needs `valgrind`.
+ * Counts what one write costs each of three members: system calls (with strace), bytes allocated on
+ * the JavaScript heap (from V8's GC log) and instructions in user mode (with Valgrind's callgrind).
+ * These counts depend far less than times on what else the machine does.
  *
- *   npm run bench:cost
+ *   npm run bench:cost [-- --quick]     --quick omits the instructions, which take minutes
  */
 
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { PATIENT, TestEnsemble } from '../test/integration/process/ensemble.ts';
 import type { ServerProcess } from '../test/integration/process/server-process.ts';
 import { type BenchShape, FULL_SHAPES } from './shapes.ts';
@@ -17,8 +19,8 @@ import { Side } from './side.ts';
 const START_MS = 300_000;
 /** The number of writes that are counted. The warm-up, for the compiler, has four times as many. */
 const WRITES: Readonly<Record<string, number>> = {
-  'writes 1 x 1, 1 KiB': 1000,
-  'writes 12 x 50, 1 KiB': 12_000,
+  'writes 1 x 1, 1 KiB': 800,
+  'writes 12 x 50, 1 KiB': 8000,
 };
 const WARM_UP_FACTOR = 4;
 const SHAPES = FULL_SHAPES.filter(({ name, servers }) => servers === 3 && name in WRITES);
@@ -26,7 +28,7 @@ const SHAPES = FULL_SHAPES.filter(({ name, servers }) => servers === 3 && name i
 interface Counter {
   launcherOf(server: ServerProcess): string[];
   /** Starts counting. The returned function ends it, and returns the totals by column. */
-  begin(server: ServerProcess): () => Record<string, number>;
+  begin(server: ServerProcess): Promise<() => Promise<Record<string, number>>>;
 }
 
 /** Puts options between `node` and the program. */
@@ -36,39 +38,48 @@ const nodeWith = (options: string, before = ''): string[] => {
 
 const CALLGRIND: Counter = {
   launcherOf({ logFile }) {
-    const tool = '--tool=callgrind --instr-atstart=no --collect-systime=yes --dump-line=no';
-    // A background compiler would be slowed as well, and would not finish during the warm-up.
+    // The optimizing compiler runs on the main thread, where its instructions can be left out.
+    const compiler = "'--toggle-collect=v8::internal::Compiler::CompileOptimized*'";
+    const tool = `--tool=callgrind --instr-atstart=no ${compiler} --collect-atstart=yes`;
     const options = `--single-threaded --import ${join(import.meta.dirname, 'slow-clock.js')}`;
     return nodeWith(options, `valgrind ${tool} --callgrind-out-file=${logFile}.calls`);
   },
-  begin({ pid, logFile }) {
+  async begin({ pid, logFile }) {
     const control = (option: string): unknown =>
       execFileSync('callgrind_control', [option, String(pid)], { stdio: 'ignore' });
     control('--instr=on');
     control('--zero');
-    return () => {
+    return async () => {
       control('--dump');
       control('--instr=off');
       const [file = ''] = readdirSync(dirname(logFile)).filter((name) => /calls\.\d+$/.test(name));
       const dump = readFileSync(join(dirname(logFile), file), 'latin1');
       rmSync(join(dirname(logFile), file));
-      const [, instructions, calls] = /^totals: (\d+) (\d+)/m.exec(dump) ?? [];
-      return { instructions: Number(instructions), 'system calls': Number(calls) };
+      return { instructions: Number(/^totals: (\d+)/m.exec(dump)?.[1]) };
     };
   },
 };
 
-const GC_LOG: Counter = {
+const STRACE_AND_GC_LOG: Counter = {
   // A small young generation is collected often, so little is left uncounted at the end.
   launcherOf: () => nodeWith('--trace-gc --trace-gc-nvp --max-semi-space-size=1', 'stdbuf -oL'),
-  begin(server) {
+  async begin(server) {
     const from = server.log().length;
-    return () => {
+    const file = `${server.logFile}.strace`;
+    const options = ['-f', '-c', '-U', 'calls', '-o', file, '-p', String(server.pid)];
+    const strace = spawn('strace', options, { stdio: ['ignore', 'ignore', 'pipe'] });
+    await once(strace.stderr, 'data');
+    return async () => {
+      strace.kill('SIGINT');
+      await once(strace, 'exit');
       const found = server
         .log()
         .slice(from)
         .matchAll(/ allocated=(\d+)/g);
-      return { 'heap bytes': [...found].reduce((sum, [, bytes]) => sum + Number(bytes), 0) };
+      return {
+        'system calls': Number(/(\d+) total/.exec(readFileSync(file, 'latin1'))?.[1]),
+        'heap bytes': [...found].reduce((sum, [, bytes]) => sum + Number(bytes), 0),
+      };
     };
   },
 };
@@ -87,12 +98,12 @@ async function count(counter: Counter, ensemble: TestEnsemble): Promise<void> {
     await side.connect(shape.connections);
     const wanted = WRITES[shape.name] as number;
     await write(side, shape, wanted * WARM_UP_FACTOR);
-    const ends = servers.map((server) => counter.begin(server));
+    const ends = await Promise.all(servers.map((server) => counter.begin(server)));
     const written = await write(side, shape, wanted);
     for (const [index, end] of ends.entries()) {
       const name = `${shape.name}, ${MEMBERS[index]}`;
       const row = rows.get(name) ?? {};
-      for (const [column, total] of Object.entries(end())) {
+      for (const [column, total] of Object.entries(await end())) {
         row[column] = Number((total / written).toPrecision(3));
       }
       rows.set(name, row);
@@ -107,7 +118,8 @@ async function write(side: Side, shape: BenchShape, atLeast: number): Promise<nu
   return written;
 }
 
-for (const counter of [GC_LOG, CALLGRIND]) {
+const { quick } = parseArgs({ options: { quick: { type: 'boolean' } } }).values;
+for (const counter of quick ? [STRACE_AND_GC_LOG] : [STRACE_AND_GC_LOG, CALLGRIND]) {
   // No snapshot is written while the writes are counted.
   const extra = [...PATIENT, 'snapCount=10000000'];
   const options = { kinds: ['zabra', 'zabra', 'zabra'], initLimit: 60, extra } as const;

@@ -27,6 +27,7 @@
  * 7. The leader logs a transaction when a session moves away from a learner (`move-record.ts`), so
  * the learner may keep its clients through an election. The leader's PINGs report how long ago the
  * leader last heard from the learner.
+ * 8. One ACK or COMMIT_RANGE covers all proposals up to its zxid (ADR 42).
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';
@@ -35,7 +36,7 @@ import type { JuteReader, JuteWriter } from '@zabra/protocol';
 const MAGIC = 0x5a414252;
 
 /** Incremented for each protocol extension between Zabra members. */
-export const ZABRA_VERSION = 7;
+export const ZABRA_VERSION = 8;
 
 /** The version that introduced each feature. */
 export const Since = {
@@ -49,6 +50,7 @@ export const Since = {
   DIGEST_CHECK: 5,
   HEADROOM: 6,
   MOVE_RECORDS: 7,
+  RANGES: 8,
 } as const;
 
 const DECLARATION_BYTES = 8;

@@ -30,7 +30,7 @@ function hex(text: string): string {
   return text.replaceAll(/[\s|]/g, '');
 }
 
-const DECLARATION = '5a414252 00000007';
+const DECLARATION = '5a414252 00000008';
 /** Behind a notification, where no configuration waits and no client has written. */
 const TAIL = hex(`${DECLARATION} | 00000000 | ${'0000000000000000'.repeat(3)}`);
 

@@ -19,6 +19,7 @@
  *                       so before NEWLEADER, and when two trees differ. The learner replies with
  *                       its own digest. Data: see `testimony`.
  *   DIVERGED            The leader tells a learner that the learner's tree is wrong. No data.
+ *   COMMIT_RANGE        The leader commits all proposals up to the packet's zxid. No data.
  *
  * All packets except DIGEST and DIVERGED are sent only after UPTODATE. Like a leader, a follower
  * sends HAND_OVER, SESSION_MOVED and REFUSALS to its observers and accepts KEPT_SESSION from them.
@@ -35,6 +36,7 @@ export const OwnPacket = {
   DIVERGED: 0x5a08,
   HEADROOM: 0x5a09,
   REFUSALS: 0x5a0a,
+  COMMIT_RANGE: 0x5a0b,
 } as const;
 
 export type OwnPacket = (typeof OwnPacket)[keyof typeof OwnPacket];

@@ -89,6 +89,11 @@ export class ScriptLink implements PacketLink, ElectionLink {
     this.#packet(type, zxid, buffer, start, end, null);
   }
 
+  /** Every packet counts as sent at once. */
+  mergeCommit(zxid: number): void {
+    this.send(PacketType.COMMIT, zxid, null);
+  }
+
   write(buffer: Uint8Array, start: number, end: number): void {
     if (this.closedFor === null) this.written.raw(buffer, start, end);
   }

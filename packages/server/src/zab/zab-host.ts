@@ -42,6 +42,8 @@ export interface PacketLink {
   send(type: number, zxid: number, data: Uint8Array | null, auth?: readonly Id[] | null): void;
   /** As `send`, with data = buffer[start, end), copied at once. */
   sendRange(type: number, zxid: number, buffer: Uint8Array, start: number, end: number): void;
+  /** Sends COMMIT, or merges it with an unsent commit directly before it into a COMMIT_RANGE. */
+  mergeCommit(zxid: number): void;
   /**
    * Writes already encoded packets or part of a snapshot body. The bytes are copied immediately.
    */

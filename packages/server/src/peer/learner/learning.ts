@@ -130,6 +130,7 @@ export class Learning extends RoleHost implements LearnerHost {
   }
 
   inform(proposal: Proposal, leaderSid: number): void {
+    if (!this.isObserver) this.server.stats.learnerCommitReceivedCount++;
     this.observers?.master.onCommitted(proposal, leaderSid);
   }
 
@@ -139,10 +140,8 @@ export class Learning extends RoleHost implements LearnerHost {
       this.observers?.master.onPacket(link, packet);
       return;
     }
-    const { stats, state } = this.server;
-    state.agreement.isDisputable = this.stateCheck.isDisputable;
+    this.server.state.agreement.isDisputable = this.stateCheck.isDisputable;
     if (packet.type === PacketType.PROPOSAL) this.#onProposal(packet);
-    else if (packet.type === PacketType.COMMIT) stats.learnerCommitReceivedCount++;
     this.learner.onPacket(link, packet);
   }
 

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { JuteWriter, PacketType, packetName, writeQuorumPacket } from '@zabra/protocol';
+import { OwnPacket } from '../../zab/own-packets.ts';
 import type { Packet } from '../../zab/packet.ts';
 import { Ready } from '../api/ready.ts';
 import { Strangers } from '../context/strangers.ts';
@@ -162,4 +163,28 @@ describe('a mesh link', () => {
     for (const link of [first, second]) link.onBytes(new Uint8Array(4), 0, 4);
     assert.deepEqual(owner.take(), ['mesh 4'], 'a link that only ends still hears');
   });
+});
+
+it('merges only consecutive commits that have not been sent', () => {
+  const link = new Owner().links.openQuorum('follower:1');
+  const { bytes } = link.output;
+  const expectSent = (...packets: (readonly [type: number, zxid: number])[]): void => {
+    const expected = packets.flatMap(([type, zxid]) => [...packet(type, zxid)]);
+    assert.deepEqual([...bytes.toBytes()], expected);
+    bytes.reset();
+  };
+  const { COMMIT, SYNC } = PacketType;
+  for (const zxid of [1, 2, 3]) link.mergeCommit(zxid);
+  expectSent([OwnPacket.COMMIT_RANGE, 3]);
+  link.mergeCommit(4);
+  link.send(SYNC, 0, null);
+  link.mergeCommit(5);
+  link.write(packet(SYNC, 0), 0, packet(SYNC, 0).length);
+  link.mergeCommit(6);
+  link.mergeCommit(7);
+  expectSent([COMMIT, 4], [SYNC, 0], [COMMIT, 5], [SYNC, 0], [OwnPacket.COMMIT_RANGE, 7]);
+  link.sendRange(PacketType.PROPOSAL, 8, Uint8Array.of(1), 0, 1);
+  const proposal = bytes.toBytes();
+  link.mergeCommit(8);
+  assert.deepEqual([...bytes.toBytes()], [...proposal, ...packet(COMMIT, 8)]);
 });

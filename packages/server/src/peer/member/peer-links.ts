@@ -11,12 +11,14 @@ import {
   type Id,
   JuteWriter,
   type PacketFault,
+  PacketType,
   parseHostPort,
   QuorumPacketReader,
   type QuorumPacketSink,
   writeQuorumPacket,
   writeQuorumPacketRange,
 } from '@zabra/protocol';
+import { OwnPacket } from '../../zab/own-packets.ts';
 import type { Packet } from '../../zab/packet.ts';
 import type { ElectionLink, PacketLink } from '../../zab/zab-host.ts';
 import { packetBytesMax } from '../api/options.ts';
@@ -145,6 +147,8 @@ export class QuorumLink extends PeerLink implements PacketLink, QuorumPacketSink
   readonly packets: QuorumPacketReader;
   readonly #owner: QuorumLinkOwner;
   readonly #dataBytesMax: number;
+  /** The offset in the output of the last packet written, if that is a commit; otherwise -1. */
+  #commitAt = -1;
 
   constructor(
     owner: QuorumLinkOwner,
@@ -167,14 +171,31 @@ export class QuorumLink extends PeerLink implements PacketLink, QuorumPacketSink
     auth: readonly Id[] | null = null,
   ): void {
     if (this.output.destroy) return;
+    this.#commitAt = -1;
     writeQuorumPacket(this.output.bytes, type, zxid, data, auth);
     this.ready.touch(this.output);
   }
 
   sendRange(type: number, zxid: number, buffer: Uint8Array, start: number, end: number): void {
     if (this.output.destroy) return;
+    this.#commitAt = -1;
     writeQuorumPacketRange(this.output.bytes, type, zxid, buffer, start, end);
     this.ready.touch(this.output);
+  }
+
+  mergeCommit(zxid: number): void {
+    const { bytes } = this.output;
+    // The driver empties the output when it sends it.
+    const isUnsent = this.#commitAt >= 0 && bytes.position > 0;
+    if (isUnsent) bytes.reset(this.#commitAt);
+    const at = bytes.position;
+    this.send(isUnsent ? OwnPacket.COMMIT_RANGE : PacketType.COMMIT, zxid, null);
+    this.#commitAt = at;
+  }
+
+  override write(buffer: Uint8Array, start: number, end: number): void {
+    this.#commitAt = -1;
+    super.write(buffer, start, end);
   }
 
   pause(): void {

@@ -19,7 +19,7 @@ import {
   zxidToHex,
 } from '@zabra/protocol';
 import { decodeLeaderInfo, decodeLearnerInfo } from '../../zab/learner-info.ts';
-import { isOwnPacket } from '../../zab/own-packets.ts';
+import { isOwnPacket, OwnPacket } from '../../zab/own-packets.ts';
 import type { Packet } from '../../zab/packet.ts';
 import type { Endpoint } from '../world/sim-net.ts';
 import type { Durability } from './durability.ts';
@@ -213,6 +213,7 @@ export class QuorumWire {
         if (type === PacketType.INFORM) this.#onCommit(c, zxid, where);
         break;
       case PacketType.COMMIT:
+      case OwnPacket.COMMIT_RANGE:
       case PacketType.COMMITANDACTIVATE:
         this.#onCommit(c, zxid, where);
         break;

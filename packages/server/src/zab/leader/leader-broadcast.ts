@@ -238,7 +238,7 @@ export class LeaderBroadcast {
   #announce(handler: LearnerHandler, proposal: Proposal, leaderSid: number): void {
     if (!handler.isForwarded) return;
     if (handler.isObserver) inform(handler, proposal, leaderSid);
-    else if (leaderSid < 0) handler.send(PacketType.COMMIT, proposal.zxid);
+    else if (leaderSid < 0) handler.sendCommit(proposal.zxid);
     else {
       const w = new JuteWriter(8);
       w.number(leaderSid);

@@ -19,7 +19,7 @@ const VOTE: Vote = {
 };
 
 /** The declaration that follows what Apache's members read. */
-const ZABR = '5a414252000000070000000000000000';
+const ZABR = '5a414252000000080000000000000000';
 
 function requestOf(opcode: number, body: string): Uint8Array {
   const w = new JuteWriter();

@@ -177,6 +177,14 @@ export class LearnerHandler implements LearnerOwner {
     else waiting.addRange(type, zxid, buffer, start, end);
   }
 
+  /** Called for each commit, in order. */
+  sendCommit(zxid: number): void {
+    if (this.has(Since.RANGES) && this.#waitingRoom() === null) {
+      this.traffic.sent++;
+      this.link.mergeCommit(zxid);
+    } else this.send(PacketType.COMMIT, zxid);
+  }
+
   /** A PING may overtake the packets held until UPTODATE, but never a body. */
   ping(zxid: number, data: Uint8Array | null): void {
     if (!this.isForwarded || this.isStreaming) return;

@@ -13,6 +13,7 @@
 
 import { copyBytes, epochOf, RingQueue } from '@zabra/protocol';
 import { follows, sizeOf } from '../committed-log.ts';
+import { Since } from '../declaration.ts';
 import type { Proposal } from '../proposal.ts';
 import type { LearnerHost } from '../zab-host.ts';
 
@@ -91,6 +92,16 @@ export class LearnerHistory {
     return null;
   }
 
+  /** Handles COMMIT_RANGE, which must end at a proposal that was received. */
+  commitUpTo(zxid: number): Outcome {
+    if (zxid > this.#lastSeen) return gap('COMMIT without PROPOSAL', this.#lastSeen, zxid);
+    for (let head = this.#pending.peek(); head !== undefined && head.zxid <= zxid; ) {
+      this.commit(head.zxid);
+      head = this.#pending.peek();
+    }
+    return null;
+  }
+
   /** Handles INFORM, which carries a committed proposal. */
   inform(proposal: Proposal): Outcome {
     const { zxid } = proposal;
@@ -115,10 +126,15 @@ export class LearnerHistory {
     return null;
   }
 
-  /** The log is on stable storage up to `zxid`: calls `ack` for each proposal, in order (B6). */
+  /**
+   * The log is on stable storage up to `zxid`: calls `ack` for each proposal, in order (B6), or only
+   * for the last one if the leader accepts that.
+   */
   onSynced(zxid: number, ack: (zxid: number) => void): void {
     if (this.#ackFrom < 0) return;
-    while (this.#ackFrom <= Math.min(zxid, this.#ackTo)) {
+    const last = Math.min(zxid, this.#ackTo);
+    if (this.#host.leaderVersion >= Since.RANGES) this.#ackFrom = Math.max(this.#ackFrom, last);
+    while (this.#ackFrom <= last) {
       ack(this.#ackFrom);
       this.#ackFrom += 1;
     }

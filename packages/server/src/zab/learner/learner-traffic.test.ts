@@ -6,6 +6,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { JuteWriter, makeZxid, OpCode, PacketType } from '@zabra/protocol';
+import { Since } from '../declaration.ts';
+import { OwnPacket } from '../own-packets.ts';
 import { txn } from '../script-host.test-kit.ts';
 import { LearnerFixture } from './learner-fixture.test-kit.ts';
 
@@ -145,9 +147,24 @@ test('the role ends when the connection closes', () => {
   assert.match(left(fixture), /leader closed: reset/);
 });
 
-test('each proposal gets one ACK, in order, once it is on disk', () => {
+test('one ACK covers the proposals of a sync, and COMMIT_RANGE commits them in order', () => {
   const fixture = new LearnerFixture();
   fixture.serve();
+  for (let counter = 1; counter <= 5; counter++) fixture.hear(PROPOSAL, z(2, counter), 'x');
+  for (const counter of [3, 3, 5]) fixture.learner.onSynced(z(2, counter));
+  assert.deepEqual(fixture.link.take(), ['ACK 200000003', 'ACK 200000005']);
+  const unapplied = (): number[] => [...fixture.learner.unapplied()].map(({ zxid }) => zxid);
+  for (const counter of [3, 2]) fixture.hear(OwnPacket.COMMIT_RANGE, z(2, counter));
+  assert.deepEqual([unapplied(), left(fixture)], [[z(2, 4), z(2, 5)], '']);
+  fixture.hear(OwnPacket.COMMIT_RANGE, z(2, 6));
+  assert.match(left(fixture), /COMMIT without PROPOSAL of 200000006/);
+  assert.deepEqual(unapplied(), [z(2, 4), z(2, 5)]);
+});
+
+test('an older leader gets one ACK for each proposal, in order, once it is on disk', () => {
+  const fixture = new LearnerFixture();
+  fixture.serve();
+  fixture.host.leaderVersion = Since.RANGES - 1;
   for (let counter = 1; counter <= 5; counter++) fixture.hear(PROPOSAL, z(2, counter), 'x');
   fixture.learner.onSynced(z(2, 3));
   fixture.learner.onSynced(z(2, 3));

@@ -7,7 +7,7 @@
 
 import { JuteReader, JuteWriter, OpCode, PacketType, packetName, ZXID_NONE } from '@zabra/protocol';
 import { FLOOR_BYTES, type Heartbeat } from '../heartbeat.ts';
-import { isOwnPacket } from '../own-packets.ts';
+import { isOwnPacket, OwnPacket } from '../own-packets.ts';
 import type { ForwardedRequest, Packet } from '../packet.ts';
 import type { LearnerHost, PacketLink } from '../zab-host.ts';
 import { LearnerHandOver } from './learner-hand-over.ts';
@@ -51,6 +51,7 @@ export class LearnerTraffic {
   /** Handles a packet after ACK(e:0). Returns why the connection must be closed, or null. */
   onPacket(packet: Packet): Outcome {
     const { type } = packet;
+    if (type === OwnPacket.COMMIT_RANGE) return this.history.commitUpTo(packet.zxid);
     if (isOwnPacket(type)) return this.handOver.onPacket(packet);
     switch (type) {
       case PacketType.PING:
