@@ -138,6 +138,8 @@ it('saves the first of two conflicting edits, and keeps the second as a draft', 
   await assertAccessible(second);
   await zk.sync();
   assert.equal(await getText(zk, '/shared'), 'edit 0');
+  await second.keyboard.press('Enter');
+  await press(second, 'Review changes');
   await press(second, 'Replace version 1');
   await waitFor('the second edit', 30_000, async () => (await getText(zk, '/shared')) === 'edit 1');
 });

@@ -26,11 +26,14 @@ export class LiveTree implements TreeSource {
   readonly hasSystemZnode = true;
   readonly client: ZooKeeperClient;
   readonly #readsAcls: boolean;
+  readonly #attempts: number;
   /** The number of znodes that this session may not read. They are skipped unless ACLs are read. */
   lockedCount = 0;
   firstLocked = '';
 
-  constructor(client: ZooKeeperClient, readsAcls = true) {
+  /** `attempts` limits the repetition of a read that fails because of the connection. */
+  constructor(client: ZooKeeperClient, readsAcls = true, attempts = 10) {
+    this.#attempts = attempts;
     this.client = client;
     this.#readsAcls = readsAcls;
   }
@@ -57,7 +60,10 @@ export class LiveTree implements TreeSource {
       paths.map((path, index) => {
         const result = results[index];
         const known = result?.op === 'getData' ? result : null;
-        return retry(() => this.#znode(path, known), { idempotent: true });
+        return retry(() => this.#znode(path, known), {
+          idempotent: true,
+          attempts: this.#attempts,
+        });
       }),
     );
   }

@@ -35,7 +35,8 @@ export class VisitorTree implements TreeSource {
 
   constructor(access: Access) {
     this.#access = access;
-    this.#live = new LiveTree(access.client);
+    // A visitor is waiting, and can repeat the request.
+    this.#live = new LiveTree(access.client, true, 1);
   }
 
   async read(paths: readonly string[]): Promise<readonly (Znode | null)[]> {

@@ -25,13 +25,16 @@ export interface ReplayObserver {
   /** The replay starts, or continues after a gap, with this state. */
   onBase(state: ReplicatedState): void;
   /**
-   * Must call `apply` once. The replay waits for a returned promise. `isExact` is false while the
+   * Must call `apply` once, and use the transaction only afterwards: `apply` throws if the
+   * transaction's digest reveals a gap. The replay waits for a returned promise. `isExact` is false while the
    * state may hold later changes, because Apache's servers keep writing during a snapshot.
    */
   onTxn(txn: Buffer, zxid: number, isExact: boolean, apply: () => void): Promise<void> | null;
   /** Reports a part of the history that is missing. */
   onGap(reason: string): void;
 }
+
+class GapError extends Error {}
 
 export interface Stretch {
   readonly directories: DataDirectories;
@@ -73,10 +76,10 @@ async function replayStretch(
   reachedBefore: number,
   observer: ReplayObserver,
 ): Promise<number> {
-  const { snapshots, segments } = surveyDirectories(reader);
+  const files = surveyDirectories(reader);
   let reached = reachedBefore;
   let hasBase = false;
-  for (const { name, zxid } of snapshots.toReversed()) {
+  for (const { name, zxid } of files.snapshots.toReversed()) {
     if ((hasBase && zxid <= reached) || zxid > lastZxid) continue;
     let state: ReplicatedState;
     try {
@@ -86,15 +89,22 @@ async function replayStretch(
       observer.onGap(`The snapshot "${name}" is damaged or incomplete`);
       continue;
     }
-    if (reached !== ZXID_NONE && zxid > reached && counterOf(zxid) > 0) {
+    // A snapshot at the start of an epoch is not named after its last transaction.
+    const lastChange = counterOf(zxid) > 0 ? zxid : newestTrace(state.database.tree);
+    if (reached !== ZXID_NONE && zxid > reached && lastChange > reached) {
       observer.onGap(`The changes after ${hex(reached)} and up to ${hex(zxid)} are not in the log`);
     }
     hasBase = true;
     observer.onBase(state);
-    await replayLog(new SegmentReader(reader, RECORD_BYTES_MAX), segments, lastZxid, {
-      state,
-      observer,
-    });
+    try {
+      await replayLog(new SegmentReader(reader, RECORD_BYTES_MAX), files, lastZxid, {
+        state,
+        observer,
+      });
+    } catch (error) {
+      if (!(error instanceof GapError)) throw error;
+      observer.onGap(error.message);
+    }
     reached = state.lastProcessedZxid;
   }
   if (!hasBase) throw new Error(`Cannot read "${directories.snap}": it has no usable snapshot`);
@@ -106,14 +116,18 @@ async function replayStretch(
 
 async function replayLog(
   entry: SegmentReader,
-  segments: readonly NamedFile[],
+  { snapshots, segments }: Record<'snapshots' | 'segments', readonly NamedFile[]>,
   lastZxid: number,
   { state, observer }: { readonly state: ReplicatedState; readonly observer: ReplayObserver },
 ): Promise<void> {
   const fuzzyUntil = newestTrace(state.database.tree);
   const apply = (): void => {
-    if (!state.replay(entry.buffer, entry.start, entry.end).isMalformed) return;
-    throw new Error(`Cannot read the history: the transaction ${hex(entry.zxid)} is malformed`);
+    if (state.replay(entry.buffer, entry.start, entry.end).isMalformed) {
+      throw new Error(`Cannot read the history: the transaction ${hex(entry.zxid)} is malformed`);
+    }
+    const { gap } = state.agreement;
+    if (gap === null || gap.afterZxid < fuzzyUntil) return;
+    throw new GapError(`The history has a gap: changes after ${hex(gap.afterZxid)} are missing`);
   };
   for (const [index, { name }] of segments.entries()) {
     const next = segments[index + 1];
@@ -124,8 +138,12 @@ async function replayLog(
       if (zxid > lastZxid) return;
       if (zxid <= state.lastProcessedZxid) continue;
       const link = entryPosition === LOG_HEADER_BYTES ? entry.link : ZXID_NONE;
-      const gap = whyDiscontinuous(state.lastProcessedZxid, zxid, link);
+      const last = state.lastProcessedZxid;
+      const gap = whyDiscontinuous(last, zxid, link);
       if (gap !== null) return observer.onGap(`The history has a gap: ${gap}`);
+      // Apache's logs do not show where an epoch ended, so a snapshot in between is used instead.
+      const isUnproven = zxid !== last + 1 && link === ZXID_NONE;
+      if (isUnproven && snapshots.some((file) => file.zxid > last && file.zxid < zxid)) return;
       const txn = Buffer.from(buffer.buffer, buffer.byteOffset + start, end - start);
       const waiting = observer.onTxn(txn, zxid, zxid > fuzzyUntil, apply);
       if (waiting !== null) await waiting;

@@ -4,7 +4,7 @@
  * to overwrite it.
  */
 
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { useAction } from '../base/requests.ts';
 import { type CallError, call, type Reply } from '../base/server.ts';
 import { Dialog } from '../parts/dialog.tsx';
@@ -27,6 +27,7 @@ export function EditDialog({ path, znode, onClose }: EditProps) {
   const [draft, setDraft] = useState(first);
   const [isReviewing, setReviewing] = useState(false);
   const action = useAction();
+  const back = useRef<HTMLButtonElement>(null);
   const hasConflict = base.value !== opened;
   const save = async (): Promise<void> => {
     const { czxid, version } = base.stat;
@@ -36,6 +37,8 @@ export function EditDialog({ path, znode, onClose }: EditProps) {
     } catch (error) {
       if ((error as CallError).kind !== 'conflict') throw error;
       setBase(await call('value', { path }));
+      // A second press of Enter must not overwrite the change before the visitor has read it.
+      back.current?.focus();
     }
   };
   const saving = hasConflict ? `Replace version ${base.stat.version}` : 'Save';
@@ -49,7 +52,7 @@ export function EditDialog({ path, znode, onClose }: EditProps) {
       isDirty={draft !== first}
       more={
         isReviewing && (
-          <button type="button" onClick={() => setReviewing(false)}>
+          <button type="button" ref={back} onClick={() => setReviewing(false)}>
             Back
           </button>
         )
