@@ -88,7 +88,10 @@ export class Side<Ensemble extends Servers = Servers> {
     this.#connections = [];
   }
 
-  async run(shape: BenchShape, ms: number): Promise<Slice> {
+  async run(
+    shape: Pick<BenchShape, 'name' | 'shape' | 'payloadBytes'>,
+    ms: number,
+  ): Promise<Slice> {
     const connections = this.#connections;
     const pids = this.ensemble.servers.map(({ pid }) => pid);
     for (const connection of connections) connection.take();
