@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32 as zlibCrc32 } from 'node:zlib';
 import fc from 'fast-check';
-import { crc32, crc32Portable } from './crc32.ts';
+import { crc32, crc32OfView, crc32Portable } from './crc32.ts';
 import { utf8Encode } from './text.ts';
 
 const VECTORS: readonly (readonly [string, string, number])[] = [
@@ -30,6 +30,7 @@ test('crc32 of a range equals that of zlib, in one part and in two', () => {
       assert.equal(crc32Portable(bytes, start, bytes.length), expected);
       const head = crc32(bytes, start, middle);
       assert.equal(crc32(bytes, middle, bytes.length, head), expected);
+      assert.equal(crc32OfView(new DataView(bytes.buffer), middle, bytes.length, head), expected);
     }),
   );
 });

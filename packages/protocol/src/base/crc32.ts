@@ -48,6 +48,30 @@ export function crc32Portable(bytes: Uint8Array, start: number, end: number, see
   return ~crc >>> 0;
 }
 
+/** Like `crc32Portable`, but faster, because it reads four bytes at a time. */
+export function crc32OfView(view: DataView, start: number, end: number, seed = 0): number {
+  const t = tables;
+  let crc = ~seed;
+  let index = start | 0;
+  for (const unrolledEnd = (end - 7) | 0; index < unrolledEnd; index = (index + 8) | 0) {
+    const x = crc ^ view.getInt32(index, true);
+    const y = view.getInt32(index + 4, true);
+    crc =
+      (t[0x700 | (x & 0xff)] as number) ^
+      (t[0x600 | ((x >>> 8) & 0xff)] as number) ^
+      (t[0x500 | ((x >>> 16) & 0xff)] as number) ^
+      (t[0x400 | (x >>> 24)] as number) ^
+      (t[0x300 | (y & 0xff)] as number) ^
+      (t[0x200 | ((y >>> 8) & 0xff)] as number) ^
+      (t[0x100 | ((y >>> 16) & 0xff)] as number) ^
+      (t[y >>> 24] as number);
+  }
+  for (; index < end; index = (index + 1) | 0) {
+    crc = (crc >>> 8) ^ (t[(crc ^ view.getUint8(index)) & 0xff] as number);
+  }
+  return ~crc >>> 0;
+}
+
 /** Table k starts at k * 256 and gives the effect of a byte that is followed by k more bytes. */
 function makeTables(): Int32Array {
   const made = new Int32Array(8 * TABLE_WORDS);

@@ -6,7 +6,7 @@
  * (storage-and-config.md 7).
  */
 
-import { type Acl, crc32, JuteWriter } from '@zabra/protocol';
+import { type Acl, crc32, crc32OfView, JuteWriter } from '@zabra/protocol';
 
 export class PendingNode {
   readonly path: string;
@@ -88,5 +88,5 @@ export function digestOf(node: PendingNode): number {
   scratch.int(node.cversion);
   scratch.int(node.aversion);
   scratch.long(node.ownerHi, node.ownerLo);
-  return crc32(scratch.buffer, 0, scratch.position, node.contentCrc);
+  return crc32OfView(scratch.view, 0, scratch.position, node.contentCrc);
 }

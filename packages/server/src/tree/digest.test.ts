@@ -25,7 +25,7 @@ test('nodeDigestOf gives the known digests of a znode with data and with null da
   ];
   for (const [content, wanted] of rows) {
     const bytes = encoder.encode(content);
-    assert.equal(nodeDigestOf(crc32(bytes, 0, bytes.length), stat.buffer, 0), wanted);
+    assert.equal(nodeDigestOf(crc32(bytes, 0, bytes.length), stat.view, 0), wanted);
   }
 });
 

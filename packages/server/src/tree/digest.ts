@@ -8,7 +8,7 @@
  * that may differ between servers.
  */
 
-import { crc32, utf8Encode } from '@zabra/protocol';
+import { crc32OfView, utf8Encode } from '@zabra/protocol';
 
 /** Marks a CRC-32 of path and data that has not been computed yet. */
 export const CRC_UNKNOWN = -1;
@@ -38,10 +38,10 @@ export function isDigested(buffer: Uint8Array, start: number, end: number): bool
  * Computes the node digest from the CRC-32 of path and data, and from the stored values of the Stat
  * at `offset`: czxid, mzxid, pzxid, ctime, mtime, version, cversion, aversion, ephemeralOwner.
  */
-export function nodeDigestOf(contentCrc: number, bytes: Uint8Array, offset: number): number {
-  let crc = crc32(bytes, offset, offset + CTIME, contentCrc);
-  crc = crc32(bytes, offset + PZXID, offset + STAT_END, crc);
-  return crc32(bytes, offset + CTIME, offset + DATA_LENGTH, crc);
+export function nodeDigestOf(contentCrc: number, view: DataView, offset: number): number {
+  let crc = crc32OfView(view, offset, offset + CTIME, contentCrc);
+  crc = crc32OfView(view, offset + PZXID, offset + STAT_END, crc);
+  return crc32OfView(view, offset + CTIME, offset + DATA_LENGTH, crc);
 }
 
 export class TreeDigest {

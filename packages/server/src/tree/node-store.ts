@@ -305,6 +305,16 @@ export class NodeStore {
     return ref;
   }
 
+  /** The store must be empty. Until `endBulk`, znodes may only be inserted, and not looked up. */
+  beginBulk(): void {
+    this.#index.beginBulk();
+  }
+
+  /** Returns a znode whose path was inserted twice, which leaves the store unusable, or 0. */
+  endBulk(): number {
+    return this.#index.endBulk((ref, other) => this.#records.haveSamePath(ref, other));
+  }
+
   /** The znode must not have children, and may be the root only if it is the last one. */
   remove(ref: number): void {
     const parent = this.parent(ref);

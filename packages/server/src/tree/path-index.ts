@@ -10,7 +10,10 @@
  * to the segment's capacity, so the capacity need not be a power of two. A segment grows by a
  * quarter at a time, which keeps the load factor between 0.6 and 0.75.
  *
- * Invariant: no slot between an entry's home slot and its actual slot is empty.
+ * In a large index, each insertion misses the CPU's cache. A bulk load avoids that: it only appends
+ * the entries to their segments, and at the end arranges one segment at a time.
+ *
+ * Invariant outside a bulk load: no slot between an entry's home slot and its actual slot is empty.
  */
 
 export interface PathHolder {
@@ -32,6 +35,8 @@ const SLOTS_MIN = 4;
 /** A segment grows when it is more than three quarters full. */
 const LOAD_NUMERATOR = 3;
 const LOAD_DENOMINATOR = 4;
+/** The load factor after a bulk load. */
+const BULK_LOAD = 2 / 3;
 /** A segment of at least this many slots is halved when less than a quarter is in use. */
 const SHRINK_SLOTS_MIN = 64;
 const SHRINK_DIVISOR = 4;
@@ -49,6 +54,7 @@ export class PathIndex {
   readonly #segments: Int32Array[] = Array.from({ length: SEGMENT_COUNT }, () => EMPTY_SEGMENT);
   readonly #counts = new Int32Array(SEGMENT_COUNT);
   #bytes = 0;
+  #isBulk = false;
 
   constructor(holder: PathHolder) {
     this.#holder = holder;
@@ -89,12 +95,49 @@ export class PathIndex {
     let segment = this.#segments[number] as Int32Array;
     const count = (this.#counts[number] as number) + 1;
     const slots = segment.length >>> 1;
+    this.#counts[number] = count;
+    if (this.#isBulk) {
+      if (count >= slots) {
+        const grown = this.#renew(number, slots + Math.max(slots >>> 1, SLOTS_MIN));
+        grown.set(segment);
+        segment = grown;
+      }
+      segment[2 * count - 2] = hash;
+      segment[2 * count - 1] = ref;
+      return;
+    }
     if (count * LOAD_DENOMINATOR > slots * LOAD_NUMERATOR) {
       const grown = slots < SLOTS_MIN ? SLOTS_MIN : slots + Math.max(slots >>> 2, SLOTS_MIN);
       segment = this.#resize(number, segment, grown);
     }
-    this.#counts[number] = count;
     place(segment, hash, ref);
+  }
+
+  /** The index must be empty. Until `endBulk`, only `insert` may be called, with any paths. */
+  beginBulk(): void {
+    this.#isBulk = true;
+  }
+
+  /** Returns the ref of a path that was inserted twice, which leaves the index unusable, or 0. */
+  endBulk(haveSamePath: (ref: number, other: number) => boolean): number {
+    this.#isBulk = false;
+    for (const [number, count] of this.#counts.entries()) {
+      if (count === 0) continue;
+      const entries = this.#segments[number] as Int32Array;
+      const segment = this.#renew(number, Math.max(SLOTS_MIN, Math.ceil(count / BULK_LOAD)));
+      for (let from = 0; from < 2 * count; from += 2) {
+        const hash = entries[from] as number;
+        const ref = (entries[from + 1] as number) >>> 0;
+        let at = homeOf(hash, segment.length);
+        for (; segment[at + 1] !== 0; at = at + 2 === segment.length ? 0 : at + 2) {
+          if (segment[at] === hash && haveSamePath(ref, (segment[at + 1] as number) >>> 0))
+            return ref;
+        }
+        segment[at] = hash;
+        segment[at + 1] = ref;
+      }
+    }
+    return 0;
   }
 
   /** The entry must be in the index. */
@@ -117,14 +160,21 @@ export class PathIndex {
   }
 
   #resize(number: number, segment: Int32Array, slots: number): Int32Array {
-    const resized = new Int32Array(slots * 2);
+    const resized = this.#renew(number, slots);
     for (let at = 0; at < segment.length; at += 2) {
       const ref = segment[at + 1] as number;
       if (ref !== 0) place(resized, segment[at] as number, ref);
     }
-    this.#segments[number] = resized;
-    this.#bytes += resized.byteLength - (segment === EMPTY_SEGMENT ? 0 : segment.byteLength);
     return resized;
+  }
+
+  /** Replaces a segment with an empty one. */
+  #renew(number: number, slots: number): Int32Array {
+    const old = this.#segments[number] as Int32Array;
+    const segment = new Int32Array(slots * 2);
+    this.#segments[number] = segment;
+    this.#bytes += segment.byteLength - (old === EMPTY_SEGMENT ? 0 : old.byteLength);
+    return segment;
   }
 }
 

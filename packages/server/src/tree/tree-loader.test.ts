@@ -120,6 +120,27 @@ test('TreeLoader refuses an invalid body and gives the reason', () => {
   }
 });
 
+test('TreeLoader accepts any order with parents first, and finds a duplicate in any', () => {
+  const parents = Array.from({ length: 100 }, (_, n) => `/p${n}`);
+  const childrenOf = (parent: string): string[] => parents.map((name) => parent + name);
+  const depthFirst = parents.flatMap((parent) => [parent, ...childrenOf(parent)]);
+  const breadthFirst = [...parents, ...parents.flatMap(childrenOf)];
+  const loadPaths = (paths: string[]): Loaded =>
+    load(bodyOf([], [ROOT, ...paths.map((path) => ({ path }))]));
+  for (const paths of [depthFirst, breadthFirst]) {
+    const { nodes } = loadPaths(paths).tree;
+    assert.deepEqual(
+      paths.map((path) => nodes.path(nodes.find(path))),
+      paths,
+    );
+    assert.equal(nodes.childCount(nodes.find('/p7')), 100);
+    for (const at of [20, paths.length]) {
+      const { loader } = loadPaths([...paths.slice(0, at), '/p0', ...paths.slice(at)]);
+      assert.equal(loader.error, 'Znode "/p0" appears twice');
+    }
+  }
+});
+
 test('TreeLoader waits for the rest of any incomplete field', () => {
   const body = bodyOf([5], [ROOT, { path: '/a', aclId: 5, dataLength: 1000 }]);
   for (let length = 0; length < body.length; length++) {

@@ -38,10 +38,13 @@ export class TreeLoader {
   #error: string | null = null;
   /** Maps the file's ACL ids to local ones. */
   readonly #aclIds = new LongMap<number>();
-  /** Caches the last znode's parent, because the next znode usually has the same one. */
-  #parent = 0;
+  /** The last znode. In depth-first order, the next one is a child of it or of an ancestor. */
+  #last = 0;
+  /** True while the order has been depth-first, so that no path had to be looked up. */
+  #isBulk = true;
   /** The oldest znode that is not built in, or 0. */
   #oldest = 0;
+  #oldestZxid = Number.POSITIVE_INFINITY;
   /** The buffered start of an incomplete record. */
   #held: Uint8Array = EMPTY_BYTES;
   #heldView: DataView = EMPTY_VIEW;
@@ -50,6 +53,7 @@ export class TreeLoader {
   /** `recordBytesMax` bounds each path, buffer and text, as `jute.maxbuffer` does. */
   constructor(tree: DataTree, sessions: SessionTable, recordBytesMax: number) {
     tree.empty();
+    tree.nodes.beginBulk();
     sessions.clear();
     this.#tree = tree;
     this.#sessions = sessions;
@@ -198,7 +202,8 @@ export class TreeLoader {
     const { nodes } = this.#tree;
     const parent = this.#findParent(buffer, pathStart, pathEnd);
     if (this.#error !== null) return;
-    if (nodes.findBytes(buffer, pathStart, pathEnd) !== 0) {
+    const isChecked = !this.#isBulk || parent === 0;
+    if (isChecked && nodes.findBytes(buffer, pathStart, pathEnd) !== 0) {
       this.#fail(buffer, pathStart, pathEnd, 'appears twice');
       return;
     }
@@ -213,8 +218,11 @@ export class TreeLoader {
       view,
       aclStart + NODE_TAIL_BYTES.aclId,
     );
+    this.#last = ref;
     const czxid = nodes.czxid(ref);
-    if (czxid > 0 && (this.#oldest === 0 || czxid < nodes.czxid(this.#oldest))) this.#oldest = ref;
+    if (czxid <= 0 || czxid >= this.#oldestZxid) return;
+    this.#oldest = ref;
+    this.#oldestZxid = czxid;
   }
 
   /** Returns 0 for the root. Sets `#error` if the parent has not been loaded. */
@@ -227,14 +235,26 @@ export class TreeLoader {
       return 0;
     }
     const { nodes } = this.#tree;
-    if (this.#parent === 0 || !nodes.isAt(this.#parent, buffer, start, slash)) {
-      this.#parent = nodes.findBytes(buffer, start, slash);
+    for (let at = this.#last; at !== 0; at = nodes.parent(at)) {
+      if (nodes.isAt(at, buffer, start, slash)) return at;
     }
-    if (this.#parent === 0) this.#fail(buffer, start, end, 'comes before its parent');
-    return this.#parent;
+    if (!this.#endBulk()) return 0;
+    const parent = nodes.findBytes(buffer, start, slash);
+    if (parent === 0) this.#fail(buffer, start, end, 'comes before its parent');
+    return parent;
+  }
+
+  /** Returns false, and sets `#error`, if a path has appeared twice. */
+  #endBulk(): boolean {
+    const { nodes } = this.#tree;
+    const duplicate = this.#isBulk ? nodes.endBulk() : 0;
+    this.#isBulk = false;
+    if (duplicate !== 0) this.#error = `Znode "${nodes.path(duplicate)}" appears twice`;
+    return duplicate === 0;
   }
 
   #end(): void {
+    if (!this.#endBulk()) return;
     if (this.#tree.nodes.root === 0) {
       this.#error = 'The root is missing';
       return;

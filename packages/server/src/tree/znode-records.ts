@@ -13,7 +13,9 @@ import {
   bytesEqual,
   copyInto,
   crc32,
+  crc32OfView,
   EMPTY_BYTES,
+  JuteReader,
   type JuteWriter,
   utf8Decode,
 } from '@zabra/protocol';
@@ -42,6 +44,9 @@ import {
 import { offsetOf, Slabs, slabOf, UNIT_BYTES, unitsFor } from './slabs.ts';
 import { copyWords, WORD_COPY_BYTES_MAX } from './word-copy.ts';
 
+/** Up to this size, JavaScript copies and checksums data faster than calls to native code do. */
+const SHORT_DATA_BYTES_MAX = 256;
+
 export class ZnodeRecords implements PathHolder {
   readonly slabs = new Slabs();
   readonly views: DataView[];
@@ -54,6 +59,8 @@ export class ZnodeRecords implements PathHolder {
   #foundView: DataView | null = null;
   #foundStart = 0;
   #foundEnd = 0;
+  /** Keeps a view of the buffer that the last new znode's data came from. */
+  readonly #source = new JuteReader();
 
   constructor(acls: AclTable, digestEnabled: boolean) {
     this.views = this.slabs.views;
@@ -146,13 +153,19 @@ export class ZnodeRecords implements PathHolder {
     view.setUint16(offset + PATH_BYTES, long ? LONG_PATH : pathBytes, true);
     const digested = this.#digestEnabled && isDigested(path, pathStart, pathEnd);
     view.setUint16(offset + UNITS_AND_FLAGS, digested ? units | FLAG_DIGESTED : units, true);
-    if (long) {
-      const extent = this.#extents.add(path, pathStart, pathEnd);
-      view.setUint32(offset + HEADER_BYTES, extent, true);
-    } else {
-      copyInto(this.#slab(ref), offset + HEADER_BYTES, path, pathStart, pathEnd);
+    const start = offset + HEADER_BYTES;
+    if (long) view.setUint32(start, this.#extents.add(path, pathStart, pathEnd), true);
+    else copyInto(this.#slab(ref), start, path, pathStart, pathEnd);
+    if (long || dataLength < 0 || dataLength > SHORT_DATA_BYTES_MAX) {
+      this.#place(ref, data, dataStart, dataLength, CRC_UNKNOWN);
+      return ref;
     }
-    this.#place(ref, data, dataStart, dataLength, CRC_UNKNOWN);
+    // The usual case, which decides how fast a snapshot loads: path and data are one range.
+    const dataAt = start + pathBytes;
+    view.setInt32(offset + DATA_LENGTH, dataLength);
+    copyWords(view, dataAt, this.#source.reset(data, 0, 0).view, dataStart, dataLength);
+    const crc = digested ? crc32OfView(view, start, dataAt + dataLength) : 0;
+    view.setUint32(offset + CONTENT_CRC, crc, true);
     return ref;
   }
 
@@ -238,6 +251,11 @@ export class ZnodeRecords implements PathHolder {
     return true;
   }
 
+  haveSamePath(ref: number, other: number): boolean {
+    this.#locatePath(other);
+    return this.pathEquals(ref, this.#foundBytes, this.#foundStart, this.#foundEnd);
+  }
+
   /** Returns the path's length in bytes; 0 for the root. */
   pathBytes(ref: number): number {
     const length = this.#pathField(ref);
@@ -282,8 +300,10 @@ export class ZnodeRecords implements PathHolder {
 
   /** Returns 0 for a znode that is excluded from the tree digest. */
   nodeDigest(ref: number): number {
-    if (!this.hasFlag(ref, FLAG_DIGESTED)) return 0;
-    return nodeDigestOf(this.word(ref, CONTENT_CRC), this.#slab(ref), offsetOf(ref));
+    const view = this.view(ref);
+    const offset = offsetOf(ref);
+    if ((view.getUint16(offset + UNITS_AND_FLAGS, true) & FLAG_DIGESTED) === 0) return 0;
+    return nodeDigestOf(view.getUint32(offset + CONTENT_CRC, true), view, offset);
   }
 
   #place(ref: number, data: Uint8Array, start: number, length: number, contentCrc: number): void {
