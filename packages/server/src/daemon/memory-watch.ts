@@ -27,10 +27,15 @@ const CRITICAL_PART = 0.88;
 const CRITICAL_COLLECT_MS = 1000;
 /** Trimming may take at most this fraction of the time. */
 const TRIM_TIME_PART = 1 / 20;
+/** From this limit on, fewer garbage collections are worth some tens of MiB. */
+const ROOMY_BYTES = 1 << 30;
 
 /** `configuredBytes` is `zabra.memoryLimit`, 0 if it is not set. The first call is synchronous. */
 export function watchMemory(configuredBytes: number, onSample: (s: MemorySample) => void): void {
   let limit = limitOf(configuredBytes);
+  // By default V8 lets a heap that does not grow accumulate about 8 MiB of garbage, including
+  // buffers. The log's buffers then cause several full collections per second on a busy follower.
+  if (limit.limitBytes >= ROOMY_BYTES) v8.setFlagsFromString('--heap-growing-percent=200');
   let limitAtMs = performance.now();
   let collectedAtMs = 0;
   /** The least that was allocated since the last collection. */
