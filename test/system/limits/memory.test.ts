@@ -235,6 +235,32 @@ trial('greedy reads are refused before a full member is killed', async (t) => {
   t.checkAlive('greedy readers');
 });
 
+trial('concurrent large multis fill and empty the memory without killing a member', async (t) => {
+  const leader = await t.leader();
+  const clients = await Promise.all(Array.from({ length: 20 }, () => connectTo(leader)));
+  const run = (client: ZooKeeperClient, op: 'create' | 'delete', parent: string) =>
+    client.multi(Array.from({ length: 10_000 }, (_, n) => ({ op, path: `${parent}-${n}` })));
+  try {
+    const created = await Promise.all(
+      clients.map(async (client, id) => {
+        const batches: string[] = [];
+        const next = (): string => `/${id}-${batches.length}`;
+        while (await isAccepted(run(client, 'create', next()))) batches.push(next());
+        return { client, batches };
+      }),
+    );
+    t.checkAlive('bulk creates');
+    await Promise.all(
+      created.map(async ({ client, batches }) => {
+        for (const batch of batches) await run(client, 'delete', batch);
+      }),
+    );
+  } finally {
+    for (const client of clients) client.abandon();
+  }
+  t.checkAlive('bulk deletes');
+});
+
 nightTrial('one parent that has filled the memory can be listed and emptied', async (t) => {
   await t.withClient(async (client) => {
     await client.create('/queue');

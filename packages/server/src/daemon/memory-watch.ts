@@ -29,9 +29,16 @@ const CRITICAL_COLLECT_MS = 1000;
 const TRIM_TIME_PART = 1 / 20;
 /** From this limit on, fewer garbage collections are worth some tens of MiB. */
 const ROOMY_BYTES = 1 << 30;
+/** The kernel's memory for an idle connection, which counts towards a control group's limit. */
+const SOCKET_BYTES = 4096;
+
+interface Watched {
+  readonly connectionCount: number;
+  onMemory(sample: MemorySample): void;
+}
 
 /** `configuredBytes` is `zabra.memoryLimit`, 0 if it is not set. The first call is synchronous. */
-export function watchMemory(configuredBytes: number, onSample: (s: MemorySample) => void): void {
+export function watchMemory(configuredBytes: number, server: Watched): void {
   let limit = limitOf(configuredBytes);
   // By default V8 lets a heap that does not grow accumulate about 8 MiB of garbage, including
   // buffers. The log's buffers then cause several full collections per second on a busy follower.
@@ -45,23 +52,23 @@ export function watchMemory(configuredBytes: number, onSample: (s: MemorySample)
   const look = (): void => {
     const nowMs = performance.now();
     if (nowMs > limitAtMs + LIMIT_MS) [limit, limitAtMs] = [limitOf(configuredBytes), nowMs];
-    let usage = usageNow();
+    let usage = usageOf(server);
     const part = usage.residentBytes / limit.limitBytes;
     floorBytes = Math.min(floorBytes, usage.allocatedBytes);
     const hasGrown = usage.allocatedBytes > floorBytes + limit.limitBytes * GARBAGE_PART;
     const isDue = part > CRITICAL_PART && nowMs > collectedAtMs + CRITICAL_COLLECT_MS;
     if (isDue || (part > COLLECT_PART && hasGrown)) {
       collectGarbage();
-      usage = usageNow();
+      usage = usageOf(server);
       [collectedAtMs, floorBytes] = [nowMs, usage.allocatedBytes];
     }
     if (part > COLLECT_PART && nowMs >= trimAtMs) {
       const startMs = performance.now();
       trimMemory();
       trimAtMs = startMs + (performance.now() - startMs) / TRIM_TIME_PART;
-      usage = usageNow();
+      usage = usageOf(server);
     }
-    onSample({ ...limit, ...usage, heapLimitBytes });
+    server.onMemory({ ...limit, ...usage, heapLimitBytes });
     setTimeout(look, part > NEAR_PART ? NEAR_MS : FAR_MS).unref();
   };
   look();
@@ -74,9 +81,10 @@ function limitOf(configuredBytes: number): Pick<MemorySample, 'limitBytes' | 'so
   return { limitBytes, source: `${owner}; zabra.memoryLimit overrides it` };
 }
 
-function usageNow(): Pick<MemorySample, 'residentBytes' | 'allocatedBytes'> {
+function usageOf(server: Watched): Pick<MemorySample, 'residentBytes' | 'allocatedBytes'> {
   const { total_physical_size: heapBytes, external_memory: bufferBytes } = v8.getHeapStatistics();
-  return { residentBytes: privateBytes(), allocatedBytes: heapBytes + bufferBytes };
+  const residentBytes = privateBytes() + server.connectionCount * SOCKET_BYTES;
+  return { residentBytes, allocatedBytes: heapBytes + bufferBytes };
 }
 
 /** The resident size, on Linux without mapped files: the kernel can reclaim those. */

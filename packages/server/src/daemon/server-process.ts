@@ -121,7 +121,7 @@ export class ServerProcess {
     await this.#openKerberos();
     await watchOpenFiles((count, countMax) => this.#peer.onOpenFiles(count, countMax));
     await watchDiskSpace(directories, (spaces) => this.#peer.onDiskSpace(spaces));
-    watchMemory(this.#settings.edge.memoryLimitBytes, (sample) => this.#peer.onMemory(sample));
+    watchMemory(this.#settings.edge.memoryLimitBytes, this.#peer);
     const isServing = () => this.#peer.status().serving;
     removeMarkerInTime(directories, isServing, (message) => this.#say('warn', 'Peer', message));
     if (this.#health !== null) {

@@ -1,10 +1,10 @@
-/** Which writes that shrink data may still enlarge the process. */
+/** Tests how much memory writes are expected to need. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { OpCode } from '@zabra/protocol';
-import { Demand, demandOf } from './demand.ts';
-import { StateFixture, setDataBody } from './state-fixture.test-kit.ts';
+import { Demand, demandOf, hiddenBytesOf } from './demand.ts';
+import { multiBody, StateFixture, setDataBody } from './state-fixture.test-kit.ts';
 
 it('counts a move from an extent to a slab as an exchange, unless it frees most of it', () => {
   const isExchange = ([before, after]: readonly [number, number]): boolean => {
@@ -22,4 +22,27 @@ it('counts a move from an extent to a slab as an exchange, unless it frees most 
     [[1_000_000, 4000], false],
   ] as const;
   for (const [sizes, expected] of rows) assert.equal(isExchange(sizes), expected, String(sizes));
+});
+
+function settingEach(sizes: readonly number[]) {
+  const fixture = new StateFixture();
+  fixture.create('/a', { data: '1234' });
+  const parts = sizes.map((size) => {
+    const request = { path: '/a', data: new Uint8Array(size), version: -1 };
+    return { type: OpCode.setData, request } as const;
+  });
+  return [fixture.state.database, fixture.request(OpCode.multi, multiBody(parts))] as const;
+}
+
+it('measures a multi that sets one znode repeatedly by the last value', () => {
+  const grows = (...sizes: number[]): boolean =>
+    demandOf(...settingEach(sizes), null) === Demand.GROWING;
+  assert.deepEqual(
+    [grows(4, 4), grows(9, 3), grows(0, 5), grows(4, 4, 5)],
+    [false, false, true, true],
+  );
+});
+
+it('counts memory for each operation of a multi, however short', () => {
+  assert.equal(hiddenBytesOf(...settingEach(new Array(1000).fill(0))), 400_000);
 });

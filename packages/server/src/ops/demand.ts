@@ -116,17 +116,16 @@ export function partCountOf(database: Database, { opcode, buffer, start, end }: 
 /** What a write may take in memory beyond its own bytes, until it is applied. */
 export function hiddenBytesOf(database: Database, request: OpRequest): number {
   const { opcode, buffer, start, end } = request;
-  const mayRecurse = opcode === OpCode.multi || opcode === OpCode.removeRecursive;
-  if (database.keeper === null || !mayRecurse) return 0;
+  if (opcode !== OpCode.multi && opcode !== OpCode.removeRecursive) return 0;
   const reader = new JuteReader(end - start).reset(buffer, start, end);
   const tally = new Tally(database, null, reader, null);
-  if (opcode === OpCode.multi) tally.addMulti();
-  else tally.add(opcode, false);
-  if (tally.recursiveCount === 0) return 0;
+  const partCount = opcode === OpCode.multi ? tally.addMulti() : Number(tally.add(opcode, false));
+  const partBytes = partCount * PENDING_ZNODE_BYTES;
+  if (database.keeper === null || tally.recursiveCount === 0) return partBytes;
   const { txnBytesMax = JUTE_BYTES_MAX_DEFAULT } = database.options;
   const count = Math.min(tally.recursiveCount, database.tree.nodes.count);
   // The paths are in the transaction and in the pending znodes.
-  return 2 * txnBytesMax + count * PENDING_ZNODE_BYTES;
+  return partBytes + 2 * txnBytesMax + count * PENDING_ZNODE_BYTES;
 }
 
 class Tally {
@@ -144,9 +143,10 @@ class Tally {
   readonly #nodes: Database['tree']['nodes'];
   readonly #pending: PendingChanges | null;
   readonly #reader: JuteReader;
+  /** Null if only the operations are counted, which needs no lookups. */
   readonly #acls: AclWeight | null;
-  /** Znodes whose current size has already been subtracted. */
-  readonly #credited = new Set<string>();
+  /** The data sizes that earlier operations left in existing znodes; null after a delete. */
+  readonly #changed = new Map<string, number | null>();
 
   constructor(
     database: Database,
@@ -176,14 +176,16 @@ class Tally {
     if (!isCreate && opcode !== OpCode.setData && !PATH_OPCODES.has(opcode)) return false;
     const r = this.#reader;
     const start = r.position;
-    const path = r.string() ?? '';
+    let path = '';
+    if (this.#acls === null) r.range();
+    else path = r.string() ?? '';
     const pathBytes = r.position - start - LENGTHS_BYTES / 2;
     const dataBytes = this.#dataBytesOf(path);
     const before = this.growthBytes;
     if (isCreate) this.#addCreate(opcode, start, dataBytes !== null && !isPart);
     else if (opcode === OpCode.setData) this.#addSetData(path, dataBytes);
     else if (opcode === OpCode.delete || opcode === OpCode.removeRecursive) {
-      this.growthBytes -= this.#credit(path, dataBytes, pathBytes + ZNODE_BYTES);
+      this.growthBytes -= this.#replace(path, dataBytes, null, pathBytes + ZNODE_BYTES);
       this.isDeletion &&= dataBytes !== null;
     }
     this.hasGrowingPart ||= this.growthBytes > before;
@@ -195,7 +197,7 @@ class Tally {
 
   #addSetData(path: string, dataBytes: number | null): void {
     const after = Math.max(this.#reader.range(), 0);
-    const before = this.#credit(path, dataBytes, 0);
+    const before = this.#replace(path, dataBytes, after, 0);
     this.growthBytes += after - before;
     this.isDeletion = false;
     this.movesData ||=
@@ -231,9 +233,11 @@ class Tally {
     return ref === 0 ? null : this.#nodes.dataBytes(ref);
   }
 
-  #credit(path: string, dataBytes: number | null, moreBytes: number): number {
-    if (dataBytes === null || this.#credited.has(path)) return 0;
-    this.#credited.add(path);
-    return Math.max(dataBytes, 0) + moreBytes;
+  /** Records the znode's new size, and returns the bytes that are freed. */
+  #replace(path: string, dataBytes: number | null, after: number | null, more: number): number {
+    const changed = this.#changed.get(path);
+    if (dataBytes === null || changed === null) return 0;
+    this.#changed.set(path, after);
+    return Math.max(changed ?? dataBytes, 0) + more;
   }
 }

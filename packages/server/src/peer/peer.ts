@@ -211,6 +211,10 @@ export class Peer {
     this.#server.headroom.disk.onSpaces(spaces);
   }
 
+  get connectionCount(): number {
+    return this.#clients.connectionCount;
+  }
+
   onMemory(sample: MemorySample): void {
     this.#server.headroom.memory.onSample(sample);
   }

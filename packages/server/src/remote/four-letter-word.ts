@@ -33,7 +33,7 @@ export function askWord(
     socket.on('data', (chunk: Buffer) => {
       chunks.push(chunk);
       bytes += chunk.length;
-      if (bytes > ANSWER_BYTES_MAX) fail('its reply is too long');
+      if (bytes > ANSWER_BYTES_MAX) fail(`its reply is too long (above ${ANSWER_BYTES_MAX} bytes)`);
     });
     socket.on('error', (error) => {
       clearTimeout(timer);

@@ -14,6 +14,9 @@ export const SESSIONLESS_TIMEOUT_MS = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
 /** A connection that has sent nothing for this long may be evicted for a new one. */
 const SILENT_MS_MIN = 2000;
+/** Fewer connections are not what fills the memory. */
+const MANY_CONNECTIONS = 1000;
+const LOOPBACK = /^(127\.|[0:]+:1$)/;
 
 export class ClientConnections {
   readonly log: ConnectionLog;
@@ -49,7 +52,12 @@ export class ClientConnections {
   add(connection: ClientConnection): void {
     this.#byId.set(connection.id, connection);
     this.log.onOpen(connection);
-    const tooMany = this.#limitsOf(connection).onOpen(connection.remoteHost);
+    const { remoteHost } = connection;
+    const affordable =
+      this.count > MANY_CONNECTIONS
+        ? this.#server.headroom.memory.connectionsAllowed(LOOPBACK.test(remoteHost))
+        : Number.POSITIVE_INFINITY;
+    const tooMany = this.#limitsOf(connection).onOpen(remoteHost, affordable);
     const surplus = tooMany === null ? null : (this.#findSilent(connection, tooMany) ?? connection);
     if (surplus !== connection) this.#silent.add(connection);
     if (tooMany === null || surplus === null) return;

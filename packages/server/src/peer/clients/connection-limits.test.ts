@@ -74,3 +74,20 @@ describe('a TLS port', () => {
     assert.equal(fixture.server.stats.connectionRejectedCount, 2);
   });
 });
+
+it('a process near its memory limit accepts few of very many connections', () => {
+  const fixture = new ServerFixture({ maxClientCnxns: 0 });
+  const acceptedOf = (count: number, host: string, residentPercent: number): number => {
+    const sample = { limitBytes: 100 << 24, source: '', allocatedBytes: 0 };
+    fixture.server.headroom.memory.onSample({ ...sample, residentBytes: residentPercent << 24 });
+    const clients = Array.from({ length: count }, () => fixture.connect(host));
+    fixture.run();
+    return clients.filter(({ closed }) => closed === '').length;
+  };
+  assert.equal(acceptedOf(1010, '10.0.0.1', 99), 1000);
+  assert.equal(acceptedOf(10, '10.0.0.1', 93), 10);
+  assert.equal(acceptedOf(10, '10.0.0.1', 95), 0);
+  assert.equal(acceptedOf(10, '10.0.0.2', 95), 4);
+  assert.equal(acceptedOf(10, '10.0.0.3', 98), 0);
+  assert.equal(acceptedOf(10, '127.0.0.1', 98), 4);
+});

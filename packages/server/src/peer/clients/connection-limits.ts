@@ -22,8 +22,11 @@ export class ConnectionLimits {
     this.#perHostMax = perHostMax;
   }
 
-  /** Returns the limit that the new connection exceeds, or null. */
-  onOpen(host: string): TooMany | null {
+  /**
+   * Returns the limit that the new connection exceeds, or null. `affordable` is the number of
+   * connections from this address that the memory allows.
+   */
+  onOpen(host: string, affordable = Number.POSITIVE_INFINITY): TooMany | null {
     const fromHost = this.#perHost.get(host) ?? 0;
     const all = this.#count;
     this.#perHost.set(host, fromHost + 1);
@@ -34,6 +37,10 @@ export class ConnectionLimits {
         isOfHost,
         reason: `Too many connections ${all} - max is ${this.#countMax} (maxCnxns)`,
       };
+    }
+    if (fromHost >= affordable) {
+      const why = 'for the memory that is left (see zabra.memoryLimit)';
+      return { isOfHost: true, reason: `Too many connections from ${host} ${why}` };
     }
     if (!isOfHost) return null;
     return {

@@ -20,6 +20,8 @@ const ALLOCATED_PART = 0.97;
 const FRAGMENTED_PART = 1 / 4;
 /** Of the JavaScript heap's limit, which is far below the memory limit. */
 const ACL_HEAP_PART = 1 / 2;
+/** Enough for an operator's commands. */
+const SCARCE_CONNECTIONS = 4;
 
 export interface MemorySample {
   readonly limitBytes: number;
@@ -96,6 +98,13 @@ export class MemoryHeadroom extends ResourceHeadroom {
 
   get slackBytes(): number {
     return this.headroomBytes + (this.limitBytes * RESERVE_PART) / 4;
+  }
+
+  /** How many connections one address may have on a server that has very many in total. */
+  connectionsAllowed(isLocal: boolean): number {
+    const part = (this.#sample?.residentBytes ?? 0) / this.limitBytes;
+    if (part <= GROWN_PART) return Number.POSITIVE_INFINITY;
+    return isLocal || part <= ALLOCATED_PART ? SCARCE_CONNECTIONS : 0;
   }
 
   /** What counts as data so that such a child list can be read. The reserve has the rest. */
