@@ -26,8 +26,9 @@ export interface ReplayObserver {
   onBase(state: ReplicatedState): void;
   /**
    * Must call `apply` once, and use the transaction only afterwards: `apply` throws if the
-   * transaction's digest reveals a gap. The replay waits for a returned promise. `isExact` is false while the
-   * state may hold later changes, because Apache's servers keep writing during a snapshot.
+   * transaction's digest reveals a gap. The replay waits for a returned promise. `isExact` is false
+   * while the state may hold later changes, because Apache's servers keep writing during a
+   * snapshot.
    */
   onTxn(txn: Buffer, zxid: number, isExact: boolean, apply: () => void): Promise<void> | null;
   /** Reports a part of the history that is missing. */

@@ -127,8 +127,8 @@ export class LearnerHistory {
   }
 
   /**
-   * The log is on stable storage up to `zxid`: calls `ack` for each proposal, in order (B6), or only
-   * for the last one if the leader accepts that.
+   * The log is on stable storage up to `zxid`: calls `ack` for each proposal, in order (B6), or
+   * only for the last one if the leader accepts that.
    */
   onSynced(zxid: number, ack: (zxid: number) => void): void {
     if (this.#ackFrom < 0) return;
