@@ -158,7 +158,7 @@ test('SnapshotTrigger waits until the log is as large as the last snapshot, with
         seed,
       );
       let count = 1;
-      while (!trigger.onAppend(count * entryBytes)) count++;
+      while (!trigger.onAppend(count * entryBytes, entryBytes)) count++;
       assert.ok(count >= least && count <= most, `${entryBytes} B: ${count}`);
     }
   }
@@ -174,12 +174,15 @@ test('SnapshotTrigger fires within its count and size limits, and never earlier'
     for (let seed = 0; seed < 200; seed++) {
       const trigger = triggerOf({ snapCount, snapSizeLimitBytes: -1 }, seed);
       let count = 1;
-      while (!trigger.onAppend(0)) count++;
+      while (!trigger.onAppend(0, 0)) count++;
       assert.ok(count >= least && count <= most, `${snapCount}: ${count}`);
     }
   }
   const trigger = triggerOf({ snapCount: 1_000_000, snapSizeLimitBytes: 1 << 20 });
-  assert.equal(trigger.onAppend(1 << 19), false);
-  assert.equal(trigger.onAppend(1 << 20), true);
-  assert.equal(triggerOf({ snapCount: 10, snapSizeLimitBytes: 0 }).onAppend(makeZxid(1, 0)), false);
+  assert.equal(trigger.onAppend(1 << 19, 0), false);
+  assert.equal(trigger.onAppend(1 << 20, 0), true);
+  assert.equal(
+    triggerOf({ snapCount: 10, snapSizeLimitBytes: 0 }).onAppend(makeZxid(1, 0), 0),
+    false,
+  );
 });

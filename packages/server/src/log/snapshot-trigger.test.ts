@@ -9,9 +9,9 @@ const ENTRY_BYTES = 100;
 const OPTIONS = { snapCount: 1000, snapCountMax: 100_000, snapSizeLimitBytes: 0 };
 
 /** Appends entries after the first `count`, and returns their total when a snapshot is due. */
-function entriesUntilDue(trigger: SnapshotTrigger, count = 0): number {
+function entriesUntilDue(trigger: SnapshotTrigger, count = 0, padding = 0): number {
   let total = count + 1;
-  while (!trigger.onAppend(total * ENTRY_BYTES)) total++;
+  while (!trigger.onAppend(total * ENTRY_BYTES + padding, ENTRY_BYTES)) total++;
   return total;
 }
 
@@ -35,8 +35,14 @@ for (const [name, snapshotBytes, options, most] of [
 it('compares the log with a snapshot that completes after the size was first read', () => {
   let snapshotBytes = 1_000_000;
   const trigger = new SnapshotTrigger(OPTIONS, new Prng(1), () => snapshotBytes);
-  for (let count = 1; count <= 2000; count++) assert.ok(!trigger.onAppend(count * ENTRY_BYTES));
+  for (let count = 1; count <= 2000; count++)
+    assert.ok(!trigger.onAppend(count * ENTRY_BYTES, ENTRY_BYTES));
   snapshotBytes = 4_000_000;
   trigger.onSnapshot();
   assert.ok(entriesUntilDue(trigger, 2000) >= 20_000);
+});
+
+it('does not count the preallocated part of the log towards the size of the snapshot', () => {
+  const trigger = new SnapshotTrigger(OPTIONS, new Prng(1), () => 2_000_000);
+  assert.ok(entriesUntilDue(trigger, 0, 64 << 20) >= 10_000);
 });

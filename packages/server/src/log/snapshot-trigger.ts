@@ -25,6 +25,8 @@ export class SnapshotTrigger {
   #entryLimit = 0;
   #byteLimit = 0;
   #entries = 0;
+  /** The size of the entries that were appended since the last `reset`. */
+  #entryBytes = 0;
   /** The size of the newest snapshot; -1 until it is needed. */
   #snapshotBytes = -1;
 
@@ -41,6 +43,7 @@ export class SnapshotTrigger {
   reset(entries = 0): void {
     const half = Math.floor(this.#snapCount / 2);
     this.#entries = entries;
+    this.#entryBytes = 0;
     this.#entryLimit = half + this.#prng.below(half);
     this.#byteLimit = this.#drawByteLimit();
     this.#snapshotBytes = -1;
@@ -52,14 +55,15 @@ export class SnapshotTrigger {
   }
 
   /** Counts one entry. `fileBytes` is the padded size of the log files since the last `reset`. */
-  onAppend(fileBytes: number): boolean {
+  onAppend(fileBytes: number, entryBytes: number): boolean {
     this.#entries++;
+    this.#entryBytes += entryBytes;
     if (fileBytes > this.#byteLimit) return true;
     if (this.#entries <= this.#entryLimit) return false;
     const part = this.#entryLimit / this.#snapCount;
     if (this.#entries > this.#snapCountMax * part) return true;
     if (this.#snapshotBytes < 0) this.#snapshotBytes = this.#newestSnapshotBytes();
-    return fileBytes > this.#snapshotBytes * part;
+    return this.#entryBytes > this.#snapshotBytes * part;
   }
 
   #drawByteLimit(): number {

@@ -182,7 +182,7 @@ export class TxnLog {
     this.#extend(buffer, start, end, zxid);
     this.lastLoggedZxid = zxid;
     this.unsyncedBytes += end - start;
-    if (this.#trigger.onAppend(this.fileBytes)) this.onSnapshotDue();
+    if (this.#trigger.onAppend(this.fileBytes, end - start)) this.onSnapshotDue();
     return { zxid, buffer, start: start + ENTRY_HEAD_BYTES, end: end - 1 };
   }
 
