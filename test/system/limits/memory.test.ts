@@ -261,6 +261,22 @@ trial('concurrent large multis fill and empty the memory without killing a membe
   t.checkAlive('bulk deletes');
 });
 
+nightTrial('a session that has leaked locks, each with its own parent, can end', async (t) => {
+  await t.withClient(async (client) => {
+    const lock = (path: string) =>
+      [
+        { op: 'create', path },
+        { op: 'create', path: `${path}/owner`, ephemeral: true },
+      ] as const;
+    const batch = (id: number) => Array.from({ length: 200 }, (_, n) => lock(`/${id}-${n}`)).flat();
+    for (let id = 0; await isAccepted(client.multi(batch(id))); ) id++;
+  });
+  await t.withClient((client) =>
+    waitFor('a write', 5000, () => isAccepted(client.create('/again', ''))),
+  );
+  t.checkAlive('the end of the session');
+});
+
 nightTrial('one parent that has filled the memory can be listed and emptied', async (t) => {
   await t.withClient(async (client) => {
     await client.create('/queue');

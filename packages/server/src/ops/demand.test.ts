@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { OpCode } from '@zabra/protocol';
-import { Demand, demandOf, hiddenBytesOf } from './demand.ts';
+import { CreateMode, OpCode } from '@zabra/protocol';
+import { closingBytesOf, Demand, demandOf, hiddenBytesOf } from './demand.ts';
 import { multiBody, StateFixture, setDataBody } from './state-fixture.test-kit.ts';
 
 it('counts a move from an extent to a slab as an exchange, unless it frees most of it', () => {
@@ -45,4 +45,15 @@ it('measures a multi that sets one znode repeatedly by the last value', () => {
 
 it('counts memory for each operation of a multi, however short', () => {
   assert.equal(hiddenBytesOf(...settingEach(new Array(1000).fill(0))), 400_000);
+});
+
+it('sets memory aside for closing sessions only if their ephemerals can have many parents', () => {
+  const fixture = new StateFixture();
+  const { database } = fixture.state;
+  const builtInCount = database.tree.nodes.count;
+  for (let n = 0; n < 100; n++) fixture.create(`/e${n}`, { flags: CreateMode.EPHEMERAL });
+  assert.equal(closingBytesOf(database), builtInCount * 400);
+  for (let n = 0; n < 200; n++) fixture.create(`/p${n}`);
+  fixture.delete('/e0');
+  assert.equal(closingBytesOf(database), 99 * 400);
 });

@@ -128,6 +128,12 @@ export function hiddenBytesOf(database: Database, request: OpRequest): number {
   return partBytes + 2 * txnBytesMax + count * PENDING_ZNODE_BYTES;
 }
 
+/** The most memory that closing sessions can take: a pending znode for each ephemeral's parent. */
+export function closingBytesOf({ tree }: Database): number {
+  const count = tree.totalEphemeralCount;
+  return Math.min(count, tree.nodes.count - count) * PENDING_ZNODE_BYTES;
+}
+
 class Tally {
   /** The most znodes that its recursive deletes may remove. */
   recursiveCount = 0;

@@ -268,6 +268,10 @@ export class DataTree {
     return this.#owned.ephemerals.keys();
   }
 
+  get totalEphemeralCount(): number {
+    return this.#owned.ephemeralCount;
+  }
+
   get ephemeralOwnerCount(): number {
     return this.#owned.ephemerals.size;
   }

@@ -14,6 +14,7 @@ export class OwnedNodes {
   readonly ttls = new RefSet();
   /** Ephemerals by owner. No set is empty. */
   readonly ephemerals = new LongMap<RefSet>();
+  ephemeralCount = 0;
   readonly #extendedTypes: boolean;
 
   constructor(extendedTypes: boolean) {
@@ -39,6 +40,7 @@ export class OwnedNodes {
     this.containers.clear();
     this.ttls.clear();
     this.ephemerals.clear();
+    this.ephemeralCount = 0;
   }
 
   #addEphemeral(ref: number, ownerHi: number, ownerLo: number): void {
@@ -46,10 +48,12 @@ export class OwnedNodes {
     const refs = known ?? new RefSet();
     if (known === undefined) this.ephemerals.put(ownerHi, ownerLo, refs);
     refs.add(ref);
+    this.ephemeralCount++;
   }
 
   #removeEphemeral(ref: number, ownerHi: number, ownerLo: number): void {
     const refs = this.ephemerals.get(ownerHi, ownerLo);
+    if (refs?.has(ref) === true) this.ephemeralCount--;
     refs?.remove(ref);
     if (refs?.size === 0) this.ephemerals.remove(ownerHi, ownerLo);
   }

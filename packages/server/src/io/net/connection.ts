@@ -10,7 +10,9 @@
  */
 
 import type net from 'node:net';
+import type { Writable } from 'node:stream';
 import type { ListenKind, Output, SharedBytes } from '../../peer/api/ready.ts';
+import { piecewiseWriter } from './piecewise-writer.ts';
 
 /** Reads of bare sockets land here; the machine consumes or copies before the callback returns. */
 const sharedReadBuffer = Buffer.allocUnsafeSlow(64 * 1024);
@@ -18,7 +20,9 @@ const sharedReadBuffer = Buffer.allocUnsafeSlow(64 * 1024);
 const sharedReadBytes = new Uint8Array(sharedReadBuffer.buffer);
 
 /** A client's output buffer that grew beyond this is kept only while replies need it, bytes. */
-const KEPT_OUTPUT_BYTES_MAX = 64 * 1024;
+const KEPT_OUTPUT_BYTES_MAX = 4096;
+/** Larger output is lent to the socket instead of being copied. */
+const LARGE_OUTPUT_BYTES = 64 * 1024;
 const FRESH_OUTPUT_BYTES = 1024;
 
 /** How long a closing connection may make no progress before it is destroyed. */
@@ -36,7 +40,7 @@ export interface ConnectionEvents {
 
 /** A mostly empty buffer is not worth keeping while the socket has a backlog. */
 function fillsLargeBuffer({ lane, bytes }: Output): boolean {
-  const isLarge = lane === 'client' && bytes.position > KEPT_OUTPUT_BYTES_MAX;
+  const isLarge = lane === 'client' && bytes.position > LARGE_OUTPUT_BYTES;
   return isLarge && bytes.position * 4 > bytes.buffer.length;
 }
 
@@ -46,12 +50,14 @@ export class Connection {
   readonly #events: ConnectionEvents;
   /** Null until a dial has succeeded. */
   #socket: net.Socket | null = null;
+  /** Where output is written: the socket, or a stream in front of it. */
+  #sink: Writable | null = null;
   /** The socket of a dial in progress. */
   #dialing: net.Socket | null = null;
   #isClosing = false;
   #isClosed = false;
   #isPaused = false;
-  /** A large write was made since the last sweep. */
+  /** A write has used much of the buffer since the last sweep. */
   #needsLargeBuffer = false;
   /** Large buffers that the socket has given back; null unless large replies are being sent. */
   #spares: Uint8Array[] | null = null;
@@ -78,6 +84,8 @@ export class Connection {
   /** `readsShared`: a bare TCP socket that was made with `readOptions` of this connection. */
   attach(socket: net.Socket, readsShared: boolean): void {
     this.#socket = socket;
+    const isTlsClient = this.output.lane === 'client' && 'encrypted' in socket;
+    this.#sink = isTlsClient ? piecewiseWriter(socket) : socket;
     this.#dialing = null;
     socket.on('error', (error: Error) => {
       this.#reason = error.message;
@@ -123,12 +131,13 @@ export class Connection {
   /** Writes what the output holds. */
   send(): void {
     const { output } = this;
-    const socket = this.#socket;
-    if (socket === null || this.#isClosing || output.destroy || output.bytes.position === 0) return;
+    const sink = this.#sink;
+    if (sink === null || this.#isClosing || output.destroy || output.bytes.position === 0) return;
     if (output.isWithheld === true) return;
-    if (output.shared) this.#writeShared(socket, output.shared);
-    else if (fillsLargeBuffer(output)) this.#writeLarge(socket);
-    else this.#write(socket);
+    this.#needsLargeBuffer ||= output.bytes.position * 4 > output.bytes.buffer.length;
+    if (output.shared) this.#writeShared(sink, output.shared);
+    else if (fillsLargeBuffer(output)) this.#writeLarge(sink);
+    else this.#write(sink);
   }
 
   /** Every few milliseconds: frees a large buffer that was not needed since the last call. */
@@ -144,10 +153,10 @@ export class Connection {
 
   /** Destroys a closing connection that makes no progress. */
   checkLinger(nowMs: number): void {
-    const socket = this.#socket;
-    if (!this.#isClosing || this.#isClosed || socket === null) return;
-    if (socket.writableLength !== this.#lingerBytes) {
-      this.#lingerBytes = socket.writableLength;
+    const sink = this.#sink;
+    if (!this.#isClosing || this.#isClosed || sink === null) return;
+    if (sink.writableLength !== this.#lingerBytes) {
+      this.#lingerBytes = sink.writableLength;
       this.#lingerUntilMs = nowMs + LINGER_MS;
     } else if (nowMs >= this.#lingerUntilMs) {
       this.cut('closed by this server');
@@ -168,16 +177,16 @@ export class Connection {
     setImmediate(() => this.#onClose());
   }
 
-  #write(socket: net.Socket): void {
+  #write(sink: Writable): void {
     const { bytes } = this.output;
-    const isBehind = socket.writableLength > 0;
+    const isBehind = sink.writableLength > 0;
     // While the socket has a backlog, queued bytes are held in buffers of their exact size.
     const chunk = isBehind
       ? Buffer.from(bytes.buffer.subarray(0, bytes.position))
       : Buffer.from(bytes.buffer.buffer, bytes.buffer.byteOffset, bytes.position);
     bytes.reset();
-    socket.write(chunk, this.#onWritten);
-    const unsentBytes = socket.writableLength;
+    sink.write(chunk, this.#onWritten);
+    const unsentBytes = sink.writableLength;
     this.output.unsentBytes = unsentBytes;
     const isLent = !isBehind && unsentBytes > 0;
     if (isLent) this.#renewBuffer();
@@ -187,38 +196,37 @@ export class Connection {
    * Lends the buffer to the socket and uses it again afterwards. A new buffer for each large reply
    * causes several full garbage collections per second, and every client waits for those.
    */
-  #writeLarge(socket: net.Socket): void {
+  #writeLarge(sink: Writable): void {
     const { output } = this;
     const { buffer, position } = output.bytes;
     let isLent = false;
     output.bytes.reset();
-    this.#needsLargeBuffer = true;
     this.#spares ??= [];
-    socket.write(buffer.subarray(0, position), () => {
+    sink.write(buffer.subarray(0, position), () => {
       if (isLent) this.#spares?.push(buffer);
       this.#onWritten();
     });
-    output.unsentBytes = socket.writableLength;
+    output.unsentBytes = sink.writableLength;
     isLent = output.unsentBytes > 0;
     if (isLent) this.#renewBuffer(this.#spares.pop());
   }
 
   /** One gathering write. Only the bytes between the shared ones are copied. */
-  #writeShared(socket: net.Socket, shared: readonly SharedBytes[]): void {
+  #writeShared(sink: Writable, shared: readonly SharedBytes[]): void {
     const { output } = this;
     const own = output.bytes.toBytes();
     output.bytes.reset();
     output.shared = null;
     let from = 0;
-    socket.cork();
+    sink.cork();
     for (const { at, bytes } of shared) {
-      socket.write(own.subarray(from, at));
-      socket.write(bytes);
+      sink.write(own.subarray(from, at));
+      sink.write(bytes);
       from = at;
     }
-    socket.write(own.subarray(from), this.#onWritten);
-    socket.uncork();
-    output.unsentBytes = socket.writableLength;
+    sink.write(own.subarray(from), this.#onWritten);
+    sink.uncork();
+    output.unsentBytes = sink.writableLength;
   }
 
   /** The buffer is reused after a complete write; otherwise the socket keeps it. */
@@ -229,10 +237,10 @@ export class Connection {
   }
 
   readonly #onWritten = (): void => {
-    const socket = this.#socket;
+    const sink = this.#sink;
     const { output } = this;
-    if (socket === null || output.unsentBytes === 0 || this.#isClosed) return;
-    output.unsentBytes = socket.writableLength;
+    if (sink === null || output.unsentBytes === 0 || this.#isClosed) return;
+    output.unsentBytes = sink.writableLength;
     if (output.unsentBytes === 0) this.#events.onDrained(this);
   };
 
@@ -243,10 +251,10 @@ export class Connection {
   #closeGently(socket: net.Socket, nowMs: number): void {
     this.#isClosing = true;
     this.#reason = 'closed by this server';
-    this.#lingerBytes = socket.writableLength;
+    this.#lingerBytes = this.#sink?.writableLength ?? 0;
     this.#lingerUntilMs = nowMs + LINGER_MS;
     this.#setPaused(socket, false);
-    socket.end();
+    this.#sink?.end();
   }
 
   #setPaused(socket: net.Socket, wanted: boolean): void {

@@ -35,6 +35,8 @@ export interface Shareholder {
 }
 
 export class FairShares<Holder extends Shareholder> {
+  /** The owner lowers this when the replies of a full turn would not fit into memory. */
+  turnWorkMax = TURN_WORK_MAX;
   #clock = 0;
   #turnWork = 0;
   #waiting: Holder[] = [];
@@ -54,7 +56,7 @@ export class FairShares<Holder extends Shareholder> {
   /** Whether its next request has to wait. */
   mustWait(holder: Holder): boolean {
     if (holder.excessWork > 0 || holder.awaitsShare) return true;
-    return this.#turnWork > TURN_WORK_MAX && !this.#isServing;
+    return this.#turnWork > this.turnWorkMax && !this.#isServing;
   }
 
   /** Whether it is over its share in a turn that is already far too long. */

@@ -18,7 +18,7 @@ import { ANY_BYTES } from '../../ops/read-context.ts';
 import { outputBytesMax } from '../api/options.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection } from './client-connection.ts';
-import { ENTRY_WORK, FairShares, REQUEST_WORK } from './fair-shares.ts';
+import { ENTRY_WORK, FairShares, REQUEST_WORK, TURN_WORK_MAX } from './fair-shares.ts';
 
 /** Output, bytes, above which a connection is neither answered nor read. */
 const OUTPUT_HIGH_BYTES = 1 << 20;
@@ -259,6 +259,8 @@ export class Reading {
   readOn(answer: (connection: ClientConnection) => void, isWriting: boolean): void {
     const { ready } = this.#server;
     this.#urgentBytes = 0;
+    const roomBytes = this.#server.headroom.memory.bufferBytesMax / 2;
+    this.#shares.turnWorkMax = Math.floor(Math.min(TURN_WORK_MAX, roomBytes));
     // Reading may postpone again: those wait for the next turn.
     if (this.#due.length > 0)
       for (const connection of this.#due.splice(0)) this.#resume(connection);

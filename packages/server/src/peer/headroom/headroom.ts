@@ -12,7 +12,7 @@ import { ErrorCode, OpCode } from '@zabra/protocol';
 import type { DiskReader } from '../../log/disk.ts';
 import { surveyDirectories } from '../../log/survey.ts';
 import { aclBytesOf, type Database } from '../../ops/database.ts';
-import { Demand, demandOf, SMALL_BYTES_MAX } from '../../ops/demand.ts';
+import { closingBytesOf, Demand, demandOf, SMALL_BYTES_MAX } from '../../ops/demand.ts';
 import type { PendingChanges } from '../../ops/pending-changes.ts';
 import type { OpRequest } from '../../ops/request.ts';
 import type { Proposal } from '../../zab/proposal.ts';
@@ -118,8 +118,9 @@ export class Headroom {
     const { dataBytes, snapshotBytes, watches, tree } = this.#database;
     this.disk.measure(snapshotBytes, this.#database.deletionBytes);
     // Only a znode that can be listed can be emptied.
-    const listBytes = this.memory.roomForList(tree.nodes.large.longestListBytes);
-    this.memory.measure(dataBytes + listBytes, watches.bytes, aclBytesOf(tree));
+    const listBytes = this.memory.roomFor(tree.nodes.large.longestListBytes);
+    const closingBytes = this.memory.roomFor(closingBytesOf(this.#database));
+    this.memory.measure(dataBytes + listBytes + closingBytes, watches.bytes, aclBytesOf(tree));
     this.#database.replyRoomBytes = this.memory.bufferBytesMax;
     if (tree.childLists.bytes > this.memory.spareBytes + listBytes) tree.childLists.clear();
     this.#checkBudget();

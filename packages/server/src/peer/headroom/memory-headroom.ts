@@ -107,8 +107,8 @@ export class MemoryHeadroom extends ResourceHeadroom {
     return isLocal || part <= ALLOCATED_PART ? SCARCE_CONNECTIONS : 0;
   }
 
-  /** What counts as data so that such a child list can be read. The reserve has the rest. */
-  roomForList(bytes: number): number {
+  /** What counts as data so that an operation of this size can run. The reserve has the rest. */
+  roomFor(bytes: number): number {
     return Math.max(0, bytes - (this.limitBytes * RESERVE_PART) / 2);
   }
 

@@ -180,11 +180,7 @@ export class PeerView implements AdminView, MetricView {
   }
 
   get ephemeralCount(): number {
-    let total = 0;
-    this.#server.state.database.tree.forEachEphemeralOwner((_hi, _lo, count) => {
-      total += count;
-    });
-    return total;
+    return this.#server.state.database.tree.totalEphemeralCount;
   }
 
   /** As Apache counts: the root's path is "/" there and empty here. */
