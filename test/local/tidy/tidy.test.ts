@@ -204,7 +204,10 @@ test('every npm script that a document names exists', () => {
   const named = sources
     .filter(({ path }) => path.endsWith('.md'))
     .flatMap(({ path, text }) => {
-      return [...text.matchAll(/\bnpm run ([\w:]+)/g)].map(({ 1: name = '' }) => ({ path, name }));
+      return [...text.matchAll(/\bnpm run (\w[\w:-]*)/g)].map(({ 1: name = '' }) => ({
+        path,
+        name,
+      }));
     });
   const missing = named.filter(({ name }) => manifest.scripts[name] === undefined);
   assert.deepEqual(missing, []);
