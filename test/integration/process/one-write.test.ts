@@ -56,6 +56,8 @@ async function entriesOf(
 /** The way of every request to the disk and back, that of the watermark as well. */
 const EACH_TURN: ReadonlySet<string> = new Set([
   'daemon/server-process',
+  // The anonymous callback of a completed write.
+  'io/disk/direct-file null',
   'io/disk/disk-channel',
   'io/disk/file-disk',
   'io/loop',

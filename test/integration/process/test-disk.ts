@@ -18,17 +18,18 @@ export function stoppedBy(file: string): Record<string, string> {
 
 type Write = (...args: readonly unknown[]) => Promise<unknown>;
 
-/** The server asks for these by `promisify` alone. */
+/** Wraps a function of `fs` in both its forms: with a callback, and through `promisify`. */
 function stoppable(file: string, write: unknown): unknown {
-  const original = promisify(write as (...args: readonly unknown[]) => void) as Write;
-  const held: Write = async (...args) => {
+  const original = write as (...args: readonly unknown[]) => void;
+  const withCallback = (...args: readonly unknown[]): void => {
+    if (fs.existsSync(file)) setTimeout(() => withCallback(...args), POLL_MS);
+    else original(...args);
+  };
+  const withPromise: Write = async (...args) => {
     while (fs.existsSync(file)) await sleep(POLL_MS);
-    return await original(...args);
+    return await (promisify(original) as Write)(...args);
   };
-  const refused = (): never => {
-    throw new Error('Cannot write with a callback: the test knows promises only');
-  };
-  return Object.assign(refused, { [promisify.custom]: held });
+  return Object.assign(withCallback, { [promisify.custom]: withPromise });
 }
 
 const file = process.env[VARIABLE];
