@@ -8,6 +8,7 @@ import { surveyDirectories } from '../log/survey.ts';
 import type { ServerContext } from './context/server-context.ts';
 import { Level } from './headroom/resource-headroom.ts';
 
+/** Between the snapshots of a series, unless the log grows by `FULL_PART` of the reserve first. */
 const PAUSE_MS = 100;
 /** Space that a purge has freed shows in the next report. */
 const RETRY_MS = 1000;
@@ -27,6 +28,7 @@ export class SpaceSnapshots {
   #seriesCost = 0;
   #seriesLeft = 0;
   #nextAtMs = 0;
+  #nextAtCost = 0;
 
   constructor(server: ServerContext) {
     this.#server = server;
@@ -48,7 +50,8 @@ export class SpaceSnapshots {
       headroom.appliedCost > this.#seriesCost + headroom.disk.reserveBytes * FULL_PART;
     const isOld = level === Level.FULL && (hasLogged || nowMs >= this.#seriesAtMs + FULL_MS);
     this.#wantsSeries ||= hasRisen || isOld || bytes <= this.#seriesBytes / 2;
-    if (nowMs < this.#nextAtMs || (!this.#wantsSeries && this.#seriesLeft === 0)) return false;
+    const isPaused = nowMs < this.#nextAtMs && headroom.appliedCost < this.#nextAtCost;
+    if (isPaused || (!this.#wantsSeries && this.#seriesLeft === 0)) return false;
     if (!disk.maySnapshot || state.lastProcessedZxid <= disk.snapshotZxid) return false;
     if (this.#wantsSeries && this.#seriesFits()) {
       [this.#wantsSeries, this.#seriesAtMs, this.#seriesBytes] = [false, nowMs, bytes];
@@ -57,6 +60,7 @@ export class SpaceSnapshots {
     }
     const isDue = this.#seriesLeft > 0 && headroom.disk.whyNoSnapshot(bytes, 'purge') === null;
     this.#nextAtMs = nowMs + (isDue ? PAUSE_MS : RETRY_MS);
+    this.#nextAtCost = headroom.appliedCost + headroom.disk.reserveBytes * FULL_PART;
     if (isDue) this.#seriesLeft--;
     return isDue;
   }
