@@ -8,7 +8,7 @@ import { surveyDirectories } from '../log/survey.ts';
 import type { ServerContext } from './context/server-context.ts';
 import { Level } from './headroom/resource-headroom.ts';
 
-/** Between the snapshots of a series, unless the log grows by `FULL_PART` of the reserve first. */
+/** This pause and the next end early when the log has grown by `FULL_PART` of the reserve. */
 const PAUSE_MS = 100;
 /** Space that a purge has freed shows in the next report. */
 const RETRY_MS = 1000;
