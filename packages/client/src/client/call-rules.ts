@@ -1,7 +1,7 @@
 /**
  * Defines how the arguments and options of each client method are validated. Paths are the
- * exception: `arguments.ts` validates them. The rules are lenient: they accept loosely typed
- * values, and reject a call only if it would do something that the caller did not intend.
+ * exception: `arguments.ts` validates them. The rules accept loosely typed values, such as "3" for
+ * a version. They reject a call only if it would do something that the caller did not intend.
  */
 
 import type { Acl } from '@zabra/protocol';

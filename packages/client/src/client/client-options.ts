@@ -14,20 +14,25 @@ export type { SaslStepResult } from '../session/session-ready.ts';
 export type StateListener = (state: SessionState, reason: string) => void;
 
 export interface ConnectOptions {
-  /** Requested session timeout, in ms. The server clamps it. Default 30000. */
+  /**
+   * Requested session timeout, in ms. The server may adjust it to its own limits. Default 30000.
+   */
   readonly sessionTimeoutMs?: number | undefined;
-  /** How long `connect` tries before it gives up, ms. Default: the session timeout. */
+  /** How long `connect` keeps trying, in ms. Default: the session timeout. */
   readonly connectTimeoutMs?: number | undefined;
   /** Accept a server in read-only mode. Default false. */
   readonly readOnly?: boolean | undefined;
   /** Identities to authenticate with on every connection. */
   readonly auth?: readonly Identity[] | undefined;
   /**
-   * Credentials for SASL DIGEST-MD5, which yield an identity with the scheme `sasl`. The client is
-   * connected only after the server has accepted the password and proved that it knows it too.
+   * Credentials for SASL DIGEST-MD5, which give the session an identity with the scheme `sasl`. The
+   * connection succeeds only if the client and the server both prove that they know the password.
    */
   readonly sasl?: SaslIdentity | undefined;
-  /** Log in with a SASL mechanism that the program supplies, such as GSSAPI. Excludes `sasl`. */
+  /**
+   * Log in with a SASL mechanism that the program supplies, such as GSSAPI. Cannot be combined with
+   * `sasl`.
+   */
   readonly saslMechanism?: SaslMechanism | undefined;
   /**
    * Start a new session when the current one expires. `onState` reports EXPIRED, then CONNECTED.
@@ -57,7 +62,9 @@ export interface TlsOptions {
   readonly ca?: string | Uint8Array | undefined;
   /** If true, trust every certificate in `ca`, including intermediate ones, as Java does. */
   readonly allowPartialTrustChain?: boolean | undefined;
-  /** This client's certificate and chain, which yield an identity with the scheme `x509`. */
+  /**
+   * This client's certificate and chain, which give the session an identity with the scheme `x509`.
+   */
   readonly cert?: string | Uint8Array | undefined;
   readonly key?: string | Uint8Array | undefined;
   /** Passphrase of an encrypted key. */
@@ -98,7 +105,10 @@ export interface SaslServer {
 }
 
 export interface SaslExchange {
-  /** Answers a token of the server. The first challenge is empty. Steps never overlap. */
+  /**
+   * Computes the response to a challenge from the server. The first challenge is empty. The client
+   * waits for each call to finish before it makes the next.
+   */
   step(challenge: Uint8Array): SaslStepResult | PromiseLike<SaslStepResult>;
   /** Called once, when the login is over and no step is running. Its errors are ignored. */
   dispose?(): void | PromiseLike<void>;
@@ -118,17 +128,17 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A stream that collects events, or a function that is called for each. */
+/** The receiver of watch events: a stream, or a function that is called for each event. */
 export type Watch = WatchStream | ((event: WatchEvent) => void);
 
 export interface ReadOptions extends CallOptions {
-  /** Notified once, of the next change. Each operation documents which changes trigger it. */
+  /** Sets a one-time watch. Each method documents which changes trigger the watch. */
   readonly watch?: Watch | undefined;
 }
 
-/** Without any of these a znode is persistent. */
+/** Selects the kind of znode to create. By default, the znode is persistent. */
 export interface CreateMode {
-  /** Deleted when this session ends. */
+  /** The server deletes the znode when this session ends. */
   readonly ephemeral?: boolean | undefined;
   /** Append the parent's ten-digit sequence number to the name. */
   readonly sequential?: boolean | undefined;

@@ -83,7 +83,7 @@ export class ZooKeeperClient implements Returnable {
     return this.#session.settings.renews;
   }
 
-  /** 0n until the first connection. */
+  /** The session ID, or 0n before the first connection. */
   get sessionId(): bigint {
     const { hi, lo } = this.#session.machine.session;
     return int64ToBigInt(hi, lo);
@@ -108,7 +108,7 @@ export class ZooKeeperClient implements Returnable {
     return requests.isOver(state) ? 0 : Math.max(0, livesUntilMs - performance.now());
   }
 
-  /** The newest transaction that this session has seen. */
+  /** The zxid of the newest transaction that this session has seen. */
   get lastZxid(): bigint {
     return zxidToBigInt(this.#session.machine.session.lastZxid);
   }
@@ -118,7 +118,7 @@ export class ZooKeeperClient implements Returnable {
     return this.#session.server;
   }
 
-  /** Why the last connection or attempt ended; empty while none has. */
+  /** Why the last connection or connection attempt ended. Empty if none has ended yet. */
   get lastFailure(): string {
     return this.#session.machine.lastFailure;
   }
@@ -186,7 +186,8 @@ export class ZooKeeperClient implements Returnable {
   }
 
   /**
-   * Creates a znode and returns its path, which differs from the one given when it is sequential.
+   * Creates a znode and returns its path. For a sequential znode, the path includes the sequence
+   * number.
    * @throws NODEEXISTS, NONODE (no parent), NOCHILDRENFOREPHEMERALS, NOAUTH, INVALIDACL
    */
   async create(
@@ -274,7 +275,8 @@ export class ZooKeeperClient implements Returnable {
   }
 
   /**
-   * Sets the ACL. `version` is the ACL version. If the options are a Stat, its `aversion` is used.
+   * Sets the ACL. `version` is the ACL version. You can also pass a Stat as the options; its
+   * `aversion` is then the expected version.
    * @throws NONODE, BADVERSION, INVALIDACL, NOAUTH
    */
   async setACL(
@@ -318,7 +320,10 @@ export class ZooKeeperClient implements Returnable {
     return multiRead.readResults<Ops>(ops, request);
   }
 
-  /** Afterwards, this session sees every write committed before the leader received the sync. */
+  /**
+   * Brings the connected server up to date with the leader. Later reads see every write that was
+   * committed before the leader received this request.
+   */
   async sync(path = '/', callOptions: options.CallOptions = {}): Promise<void> {
     const { signal } = args.checkCall('sync', path, callOptions);
     await this.#session.run(new requests.SyncRequest(path), signal);
@@ -348,7 +353,7 @@ export class ZooKeeperClient implements Returnable {
     return await this.#session.run(request, signal);
   }
 
-  /** The ensemble's configuration, the same under every chroot. */
+  /** Returns the ensemble's configuration. The chroot does not affect this call. */
   async getConfig(readOptions: options.ReadOptions = {}): Promise<DataResult> {
     const given = args.checkOptions('getConfig', null, readOptions);
     return this.#getData(CONFIG_PATH, given, true);
@@ -370,7 +375,10 @@ export class ZooKeeperClient implements Returnable {
     return { data, stat: publicStat(stat) };
   }
 
-  /** Returns a stream of all later changes. Closing the stream removes the watch. */
+  /**
+   * Sets a persistent watch, and returns a stream of its events. Closing the stream removes the
+   * watch.
+   */
   async addWatch(path: string, watchOptions: options.AddWatchOptions = {}): Promise<WatchStream> {
     const { recursive = false, signal } = args.checkCall('addWatch', path, watchOptions);
     const type = recursive ? 'persistent-recursive' : 'persistent';
@@ -415,7 +423,7 @@ export class ZooKeeperClient implements Returnable {
     await this.#session.run(request, signal);
   }
 
-  /** Returns whether this connection has such a watch on the server. */
+  /** Returns whether the server has a watch of the given type on `path` for this connection. */
   async checkWatches(
     path: string,
     checkOptions: options.CheckWatchesOptions = {},

@@ -26,10 +26,11 @@ const SESSION_TIMEOUT_DEFAULT_MS = 30000;
 const REPLY_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 
 /**
- * Resolves once a server has granted a session.
+ * Connects to an ensemble, and returns a client once a server has granted a session.
  * @param servers `host:port,host:port/chroot`
- * @throws BADARGUMENTS, CONNECTIONLOSS (no server within `connectTimeoutMs`), SESSIONEXPIRED (a
- * session to take over is gone), AUTHFAILED
+ * @throws BADARGUMENTS, AUTHFAILED
+ * @throws CONNECTIONLOSS if no server grants a session within `connectTimeoutMs`
+ * @throws SESSIONEXPIRED if the session given in the `session` option no longer exists
  * @example
  * const zk = await connect('127.0.0.1:2181');
  * await zk.create('/hello', 'world');
@@ -68,8 +69,8 @@ function checkConnect(servers: string, options: ConnectOptions): ConnectOptions 
 }
 
 /**
- * Returns a client immediately and connects in the background. Calls wait for the session.
- * `connectTimeoutMs` and `signal` are ignored.
+ * Returns a client immediately and connects in the background. Calls on the client wait until a
+ * session is established. `connectTimeoutMs` and `signal` are ignored.
  */
 export function open(servers: string, options: ConnectOptions = {}): ZooKeeperClient {
   return begin(servers, checkConnect(servers, options), Infinity);

@@ -34,6 +34,7 @@ export interface ErrorDetails {
 }
 
 /**
+ * The error of a failed operation. `code` is the name of the ZooKeeper error code.
  * @example
  * try {
  *   await zk.delete('/a');
@@ -52,8 +53,10 @@ export class ZooKeeperError extends Error {
   /** The zxid of the reply, or null if there was no reply. */
   readonly zxid: bigint | null;
   /**
-   * `not-applied`: nothing changed. `unknown`: it may or may not have happened. `session-over`: as
-   * unknown, and the session with its ephemerals is gone.
+   * Whether the operation took effect:
+   * - `not-applied`: nothing changed.
+   * - `unknown`: the operation may or may not have been applied.
+   * - `session-over`: like `unknown`, but the session has also ended and lost its ephemeral znodes.
    */
   readonly outcome: ErrorOutcome;
   /** Zero-based index of the failed operation in a multi, or -1 outside a multi. */
@@ -70,12 +73,12 @@ export class ZooKeeperError extends Error {
   }
 }
 
-/** The connection broke or could not be established. The session may still be used. */
+/** The connection was lost or could not be established. The session may still be valid. */
 export class ConnectionLossError extends ZooKeeperError {
   override readonly name = 'ConnectionLossError';
 }
 
-/** The session, its ephemerals and its watches are gone. Create a new client. */
+/** The session has expired, and its ephemeral znodes and watches are gone. Create a new client. */
 export class SessionExpiredError extends ZooKeeperError {
   override readonly name = 'SessionExpiredError';
 }

@@ -1,7 +1,7 @@
 /**
- * Rejects create options that were written for other client libraries, such as `mode: 'EPHEMERAL'`
- * or `flags: 1`. If the client ignored such a field, it would silently create a persistent znode.
- * However, the field is allowed in either of these cases:
+ * Rejects options of `create` that were written for other client libraries, such as
+ * `mode: 'EPHEMERAL'` or `flags: 1`. If the client ignored such a field, it would silently create a
+ * persistent znode. However, the field is allowed in either of these cases:
  * - The call also sets this client's equivalent option, such as `ephemeral: true`.
  * - The field's value is not a create mode.
  */

@@ -70,8 +70,9 @@ export class KeeperFace {
   }
 
   /**
-   * Atomically deletes the znode and its descendants. Succeeds if the znode does not exist. @throws
-   * NOTEMPTY (more znodes than `nodesMax`, or than fit in one transaction), NOAUTH
+   * Atomically deletes the znode and its descendants. Also succeeds if the znode does not exist.
+   * @throws NOTEMPTY if the subtree has more than `nodesMax` znodes or exceeds one transaction
+   * @throws NOAUTH
    */
   async removeRecursive(path: string, removeOptions: RemoveRecursiveOptions = {}): Promise<void> {
     const { nodesMax = NODES_MAX_DEFAULT, signal } = args.checkCall(
@@ -82,7 +83,10 @@ export class KeeperFace {
     await this.#session.run(new requests.RemoveRecursiveRequest(path, nodesMax), signal);
   }
 
-  /** Checks that the znode does not exist, or not with that version. @throws NODEEXISTS, NOAUTH */
+  /**
+   * Succeeds if the znode does not exist or, if `version` is given, has a different version.
+   * @throws NODEEXISTS, NOAUTH
+   */
   async checkNotExists(
     path: string,
     checkOptions: CallOptions & { readonly version?: number | undefined } = {},
@@ -93,7 +97,7 @@ export class KeeperFace {
 
   /**
    * Lists the children of one kind. A watch fires when a child of any kind is created or deleted.
-   * @throws NONODE, NOAUTH (also for a child that may not be read)
+   * @throws NONODE, NOAUTH (also if the session lacks permission to read a child)
    */
   async getFilteredChildren(
     path: string,

@@ -1,6 +1,7 @@
 /**
  * Validates and converts the operations of a multi or a multiRead. If an operation is invalid, the
- * error gives the operation's position in the list. Errors from the server use the same form.
+ * error gives the operation's position in the list. An operation that fails on the server is
+ * identified in the same way.
  */
 
 import { convert, fieldsOf, listOf, OPERATION, type Rule } from '../session/value-rules.ts';

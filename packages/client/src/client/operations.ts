@@ -44,7 +44,10 @@ export interface CheckOp {
   readonly version?: number | undefined;
 }
 
-/** The transaction succeeds only if the znode does not exist, or not with this version. */
+/**
+ * The transaction succeeds only if the znode does not exist or, if `version` is given, has a
+ * different version.
+ */
 export interface CheckNotExistsOp {
   readonly op: 'checkNotExists';
   readonly path: string;
@@ -121,9 +124,9 @@ type NamesOf<Op extends AnyOp, Known extends AnyOp> =
 type Misspelt<Op extends AnyOp, Known extends AnyOp> = Exclude<keyof Op, NamesOf<Op, Known>>;
 
 /**
- * Rejects fields that an operation does not have. The compiler detects misspelled fields only where
- * a type is not inferred, and `multi` itself allows application fields. To enable this check,
- * declare the operations as `Ops & Spelt<Ops, MultiOp>`.
+ * A helper type that makes a misspelled field in a list of operations a compile error. `multi` does
+ * not make this check, because it allows operations to carry extra application fields. To enable
+ * the check in your own generic function, declare its parameter as `Ops & Spelt<Ops, MultiOp>`.
  */
 export type Spelt<Ops extends readonly AnyOp[], Known extends AnyOp> = [
   { [Index in keyof Ops]: Misspelt<Ops[Index], Known> }[number],

@@ -11,7 +11,7 @@ export interface Stat {
   readonly czxid: bigint;
   readonly mzxid: bigint;
   readonly pzxid: bigint;
-  /** Creation and last change of the data, ms since 1970. */
+  /** The times of the creation and of the last data change, in ms since 1970. */
   readonly ctimeMs: number;
   readonly mtimeMs: number;
   readonly version: number;

@@ -1,7 +1,7 @@
 /**
  * Creates promises that are rejected when an AbortSignal fires. A program may pass the same signal
  * to many concurrent calls, but Node warns about a leak when a signal has more than ten listeners.
- * All waits on a signal therefore share one listener.
+ * All promises for the same signal therefore share one listener.
  */
 
 export interface Waiter {

@@ -16,6 +16,7 @@ const CLOSER = orNull(rule('a function', isFunction));
 const DONE: IteratorReturnResult<undefined> = { done: true, value: undefined };
 
 /**
+ * An async iterable of watch events. Pass it as the `watch` option of a read.
  * @example
  * await using changes = new WatchStream();
  * let { children } = await zk.getChildren('/jobs', { watch: changes });
@@ -45,12 +46,12 @@ export class WatchStream
     return this.#isEnded;
   }
 
-  /** Called by the client, once per session. */
+  /** Internal. Registers a listener for the end of the stream, once per session. */
   onEnd(listener: () => void): void {
     this.#endListeners.add(listener);
   }
 
-  /** Called by the client. */
+  /** Internal. Adds an event to the stream. */
   onWatchEvent(event: WireWatchEvent): void {
     if (this.#isEnded) return;
     const resolve = this.#waiting.shift();
@@ -58,7 +59,7 @@ export class WatchStream
     else resolve({ done: false, value: publicEvent(event) });
   }
 
-  /** Ends the stream after the buffered events have been read. Called by the client. */
+  /** Internal. Ends the stream after the buffered events have been read. */
   end(): void {
     this.#isEnded = true;
     this.#onClose = null;
@@ -69,7 +70,8 @@ export class WatchStream
   }
 
   /**
-   * Ends the stream immediately, drops unread events, and removes the watch if the stream set it.
+   * Ends the stream immediately and drops unread events. If `addWatch` returned this stream, the
+   * watch is also removed from the server.
    */
   async close(): Promise<void> {
     const onClose = this.#onClose;
@@ -87,7 +89,7 @@ export class WatchStream
     });
   }
 
-  /** A loop that is left early closes the stream. */
+  /** Closes the stream. It is called automatically when a `for await` loop exits early. */
   async return(): Promise<IteratorResult<WatchEvent, undefined>> {
     await this.close();
     return DONE;

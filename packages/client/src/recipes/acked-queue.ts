@@ -33,14 +33,20 @@ const TRIES_IN_A_ROW = 4;
 
 /** Options of `enqueue`. */
 export interface EnqueueOptions extends AclOptions {
-  /** 0 to 999, the lowest first. Default 100. */
+  /** The item's priority, from 0 to 999. Lower numbers are delivered first. Default 100. */
   readonly priority?: number | undefined;
 }
 
-/** An item that no other consumer gets until it is released or lost. */
+/**
+ * A queue item that is reserved for this consumer. No other consumer receives the item unless the
+ * reservation is released or lost.
+ */
 export interface Claim extends Hold {
   readonly data: Uint8Array | null;
-  /** Removes the item permanently. @throws HoldLostError if it may be delivered again */
+  /**
+   * Acknowledges the item, which removes it from the queue.
+   * @throws HoldLostError if the item may be delivered again
+   */
   ack(): Promise<void>;
 }
 
@@ -50,8 +56,10 @@ export function entryPrefix(recipe: string, priority: number | undefined): strin
 }
 
 /**
- * Adds an item exactly once, also if the connection breaks.
- * @throws CONNECTIONLOSS with `outcome: 'unknown'` if the session ended too: it may be in the queue
+ * Adds an item to the queue at `path`, for consumers that use `claim` or `withItem`. The item is
+ * added exactly once, even if the connection is lost during the call.
+ * @throws CONNECTIONLOSS with `outcome: 'unknown'` if the session ends before the reply arrives.
+ * The item may or may not have been added.
  */
 export async function enqueue(
   zk: ZooKeeperClient,
@@ -79,8 +87,8 @@ export async function enqueue(
 }
 
 /**
- * Claims the first free item, and waits for one if there is none. The caller must acknowledge or
- * release it.
+ * Reserves the first available item of the queue at `path`, waiting for one if necessary. The
+ * caller must then call `ack` to remove the item, or `release` to return it to the queue.
  * @example await using item = await claim(zk, '/jobs'); await run(item.data); await item.ack();
  */
 export async function claim(
@@ -95,8 +103,8 @@ export async function claim(
 }
 
 /**
- * Runs `work` with the first free item. Acknowledges the item if `work` succeeds, and otherwise
- * releases it for the next consumer.
+ * Reserves the first available item of the queue at `path`, and passes its data to `work`.
+ * Acknowledges the item if `work` succeeds, and otherwise releases it for the next consumer.
  * @example await withItem(zk, '/jobs', (data, signal) => run(data, signal));
  */
 export async function withItem<T>(

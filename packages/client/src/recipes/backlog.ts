@@ -1,8 +1,8 @@
 /**
  * Backlog caches the sorted item names of a queue. With this cache, a consumer does not have to
- * list a long queue again for every item. Backlog sets no watch to update the cache. Instead, it
- * uses the Stat of the queue's znode to count the items that were added. Items are numbered
- * consecutively, so the count gives the names of the new items.
+ * list a long queue again for every item. To update the cache, Backlog sets no watch, but reads
+ * from the queue's Stat how many items were added. Items are numbered consecutively, so Backlog can
+ * derive the names of the new items from that count.
  */
 
 import type { DataResult, ZooKeeperClient } from '../client/client.ts';

@@ -11,7 +11,10 @@ import { fresh, nullIfMissing, steady } from './steady.ts';
 import { until } from './waiting.ts';
 import { lookUntil, type Watches } from './watches.ts';
 
-/** Blocks every `passBarrier` until the barrier is lifted. The barrier outlives the session. */
+/**
+ * Creates a barrier, so that calls of `passBarrier` wait until `liftBarrier` is called. The barrier
+ * remains after this session ends.
+ */
 export async function setBarrier(
   zk: ZooKeeperClient,
   path: string,
@@ -20,7 +23,7 @@ export async function setBarrier(
   await ensurePath(zk, path, checkOptions('setBarrier', options));
 }
 
-/** Lets the waiting clients pass. Does nothing if there is no barrier. */
+/** Removes the barrier, so that waiting clients continue. Does nothing if there is no barrier. */
 export async function liftBarrier(
   zk: ZooKeeperClient,
   path: string,
@@ -38,7 +41,10 @@ export async function liftBarrier(
   await until(signal, steady(zk, lift, signal));
 }
 
-/** Resolves when the barrier is lifted, even if it is set again, or at once if there is none. */
+/**
+ * Waits until the barrier is lifted. Resolves immediately if there is no barrier. If the barrier is
+ * lifted and then quickly set again, the call still resolves.
+ */
 export async function passBarrier(
   zk: ZooKeeperClient,
   path: string,

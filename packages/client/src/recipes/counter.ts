@@ -17,7 +17,7 @@ import { until } from './waiting.ts';
 
 /** Options of `count`. */
 export interface CounterOptions extends AclOptions {
-  /** `long` (the default) is 8 bytes, `int` is 4 bytes, and `text` is decimal text. */
+  /** How the value is stored: `long` (8 bytes, the default), `int` (4 bytes) or decimal `text`. */
   readonly form?: 'long' | 'int' | 'text' | undefined;
 }
 
@@ -66,9 +66,11 @@ const FORMS: Readonly<Record<FormName, Form>> = {
 const countersOf = perClient<Counter>();
 
 /**
- * Adds to the number, which starts at 0, and returns the sum. `by` 0 only reads it.
- * @throws CONNECTIONLOSS with `outcome: 'unknown'`: it may have been added
- * @throws BADARGUMENTS if the znode holds another form, or the sum does not fit
+ * Adds `by` (default 1) to the counter at `path`, and returns the new value. A new counter starts
+ * at 0. To read the counter without changing it, pass 0.
+ * @throws CONNECTIONLOSS with `outcome: 'unknown'` if the counter may or may not have changed
+ * @throws BADARGUMENTS if the stored data does not match `options.form`, or the new value is out of
+ * range
  */
 export async function count(
   zk: ZooKeeperClient,

@@ -13,9 +13,9 @@ const REQUESTS_IN_FLIGHT = 500;
 const PASSES_MAX = 10;
 
 /**
- * Deletes the znode and its descendants. Does nothing if it is missing. It is not atomic, but it
- * lists the whole subtree before the first delete.
- * @throws NOAUTH; NOTEMPTY if others keep creating children
+ * Deletes the znode and its descendants. Does nothing if the znode does not exist. The deletion is
+ * not atomic. The whole subtree is listed before any znode is deleted.
+ * @throws NOAUTH; NOTEMPTY if other clients keep creating children
  */
 export async function deleteRecursive(
   zk: ZooKeeperClient,

@@ -30,8 +30,9 @@ interface Round {
 }
 
 /**
- * Runs `work` once `count` workers have arrived, and resolves when all of them are done. The path
- * can be used for any number of rounds. A worker whose session ends counts as done.
+ * Implements a double barrier: waits until `count` workers have called this function, runs `work`,
+ * and then waits until all workers have finished. The path can be used for any number of rounds. A
+ * worker whose session ends counts as finished.
  */
 export async function together<T>(
   zk: ZooKeeperClient,

@@ -17,9 +17,12 @@ import { until } from './waiting.ts';
 
 /** Options of `lead`. */
 export interface ElectionOptions extends Omit<LockOptions, 'data' | 'znodes'> {
-  /** The name by which others know this candidate. */
+  /** The ID of this candidate, as reported by `candidates` and `watchLeader`. */
   readonly id?: string | undefined;
-  /** `curator` (the default) is Curator's LeaderSelector, and `curator-latch` its LeaderLatch. */
+  /**
+   * The library whose znode names are used. `curator` (the default) is compatible with Curator's
+   * LeaderSelector, and `curator-latch` with Curator's LeaderLatch.
+   */
   readonly znodes?: Znodes | 'curator-latch' | undefined;
 }
 
@@ -30,7 +33,8 @@ const NAMES = {
 } as const;
 
 /**
- * Waits to be elected, and leads until `work` is done.
+ * Joins the election at `path`, and runs `work` once this client is the leader. The client gives up
+ * the leadership when `work` finishes.
  * @example await lead(zk, '/election', (signal) => schedule(signal), { id: hostname() });
  */
 export async function lead<T>(
@@ -46,7 +50,7 @@ export async function lead<T>(
   return await whileHeld(zk, hold, given.signal, work);
 }
 
-/** The ids of the candidates. The first one leads. */
+/** Returns the IDs of the candidates in the election at `path`. The first is the leader. */
 export async function candidates(
   zk: ZooKeeperClient,
   path: string,
@@ -66,7 +70,8 @@ export async function candidates(
 }
 
 /**
- * Yields the id of the leader, immediately and after each change, and null while there is none.
+ * Yields the ID of the election's leader, immediately and after each change. Yields null if there
+ * is no leader.
  * @example for await (const id of watchLeader(zk, '/election')) route(id);
  */
 export async function* watchLeader(

@@ -16,23 +16,27 @@ import { textOf } from './values.ts';
 
 /** Options of `members`. */
 export interface GroupOptions extends CallOptions {
-  /** `kazoo-party` is kazoo's Party, whose members have no data. The others mean the default. */
+  /**
+   * `kazoo-party` selects the znode layout of kazoo's Party, whose members have no data. `curator`
+   * and `kazoo` both select the default layout, with one child znode named after each member.
+   */
   readonly znodes?: Znodes | 'kazoo-party' | undefined;
 }
 
 /** Options of `join`. */
 export interface JoinOptions extends GroupOptions, AclOptions {}
 
-/** The data of each member, by its name. */
+/** Maps the name of each group member to its data. */
 export type Members = ReadonlyMap<string, Uint8Array>;
 
 const PARTY = '__party__';
 const NOTHING = new Uint8Array(0);
 
 /**
- * Makes this client a member until it is released. With `renew` the member returns in the next
- * session. A second `join` of the same client and name replaces the first.
- * @throws NODEEXISTS if another session has the name
+ * Adds this client to the group at `path` until the returned Membership is released. If the client
+ * has the `renew` option, it rejoins automatically after its session expires. Joining again with
+ * the same client and name replaces the earlier membership.
+ * @throws NODEEXISTS if another session has already joined under this name
  */
 export async function join(
   zk: ZooKeeperClient,
@@ -55,7 +59,8 @@ export async function join(
 }
 
 /**
- * Yields all members with their data, sorted by name, immediately and after each change.
+ * Yields the members of the group at `path`, immediately and after each change. Each result maps
+ * member names to their data, and is sorted by name.
  * @example for await (const workers of members(zk, '/workers')) balance([...workers.keys()]);
  */
 export async function* members(

@@ -10,20 +10,32 @@ import type { Returnable } from '../client/disposable.ts';
 import type { OwnedZnode } from './owned-znode.ts';
 import { abortable, ignore, untilWithGrace } from './waiting.ts';
 
-/** The abort reason of a signal whose lock, lease, claim or membership was lost. */
+/**
+ * Reports that a lock, a semaphore lease, a reserved queue item or a group membership was lost. It
+ * is the abort reason of the corresponding `signal`.
+ */
 export class HoldLostError extends Error {
   override readonly name = 'HoldLostError';
 }
 
-/** A lock, a lease or a claim of a queue item. */
+/** The ownership of a lock, a semaphore lease or a reserved queue item. */
 export interface Hold extends Returnable {
-  /** Aborted, with a `HoldLostError`, when it is lost. */
+  /** Aborted with a `HoldLostError` when the ownership is lost. */
   readonly signal: AbortSignal;
-  /** The path of its znode. A multi that checks this path fails once the hold is lost. */
+  /**
+   * The path of the owner's ephemeral znode. Add a `check` of this path to a multi to make the
+   * multi fail once the znode is gone.
+   */
   readonly path: string;
-  /** A fencing token, higher than that of every earlier holder. Resources can reject lower ones. */
+  /**
+   * A fencing token: a number that is higher than the token of every earlier owner. A protected
+   * resource can use it to reject writes from earlier owners.
+   */
   readonly token: bigint;
-  /** Releases the hold, and resolves once others can acquire it. May be called more than once. */
+  /**
+   * Gives up the ownership, and resolves once another client can acquire it. May be called more
+   * than once.
+   */
   release(): Promise<void>;
 }
 

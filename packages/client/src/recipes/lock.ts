@@ -17,19 +17,22 @@ import { lookUntil, type Watches } from './watches.ts';
 /** The znode naming convention: that of Curator (Java) or of kazoo (Python). */
 export type Znodes = 'curator' | 'kazoo';
 
-/** Options for a contender's znode. */
+/** Options for the znode that a client creates when it requests a lock or a lease. */
 export interface PlaceOptions extends Pick<AclOptions, 'acl'> {
-  /** The data of its znode. */
+  /** The data to store in that znode. */
   readonly data?: Data | undefined;
 }
 
 /** Options of locks and semaphores. */
 export interface LockOptions extends AclOptions, PlaceOptions {
-  /** Default `curator`. */
+  /** The library whose znode names are used. Default `curator`. */
   readonly znodes?: Znodes | undefined;
 }
 
-/** The function to run under a lock. `signal` reports its loss; `token` is the fencing token. */
+/**
+ * The function to run while holding a lock. `signal` is aborted if the lock is lost. `token` is the
+ * fencing token, a number that is higher for each new holder.
+ */
 export type LockWork<T> = (signal: AbortSignal, token: bigint) => T | Promise<T>;
 
 const NAMES = {
@@ -39,8 +42,11 @@ const NAMES = {
 } as const;
 
 /**
- * Runs `work` while this client has the lock. A resource that remembers the highest `token` can
- * refuse a holder that has lost the lock and does not know it yet.
+ * Acquires the lock at `path`, runs `work`, and releases the lock.
+ *
+ * A client can lose a lock without noticing at once. To guard against this, send the fencing
+ * `token` with each write to the protected resource. The resource should reject any token that is
+ * lower than the highest it has seen.
  * @example await withLock(zk, '/locks/report', (signal, token) => write({ signal, token }));
  */
 export async function withLock<T>(
@@ -75,7 +81,7 @@ export async function withWriteLock<T>(
 }
 
 /**
- * Waits for the lock. The caller must release it, also after it is lost.
+ * Waits for the lock at `path`. The caller must call `release`, even if the lock has been lost.
  * @example await using lock = await acquireLock(zk, '/locks/report');
  */
 export async function acquireLock(

@@ -13,7 +13,7 @@ import type { ZnodeSpec } from './znode-creation.ts';
 
 /** A member of a group, or a registered service. */
 export interface Membership extends Returnable {
-  /** Aborted, with a `HoldLostError`, when the member is gone and will not return by itself. */
+  /** Aborted with a `HoldLostError` when the membership is lost and will not be restored. */
   readonly signal: AbortSignal;
   /**
    * Removes the member, and resolves once it is no longer visible. May be called more than once.

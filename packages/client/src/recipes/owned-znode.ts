@@ -69,11 +69,11 @@ export class OwnedZnode {
       else void this.#watch();
     });
     this.#offState = zk.onState((state) => {
-      if (isOver(state)) this.#lose(`the session is ${state === 'EXPIRED' ? 'expired' : 'over'}`);
+      if (isOver(state)) this.#lose(`the session has ${state === 'EXPIRED' ? 'expired' : 'ended'}`);
     });
     if (isShared) ownersOf(zk).set(path, this);
     if (this.sessionId === zk.sessionId && !isOver(zk.state)) void this.#watch();
-    else this.#lose('the session is over');
+    else this.#lose('the session has ended');
   }
 
   /** Why the znode was lost, or null while it is still owned. */

@@ -13,7 +13,10 @@ export interface AclOptions extends CallOptions {
 }
 
 export interface EnsurePathOptions extends AclOptions {
-  /** Create containers, which servers delete after their last child. Default: persistent znodes. */
+  /**
+   * Create container znodes instead of persistent znodes. The server deletes a container after its
+   * last child is deleted.
+   */
   readonly container?: boolean | undefined;
 }
 
@@ -25,7 +28,7 @@ export const parentOf = (path: string): string => path.slice(0, path.lastIndexOf
 export const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
 /**
- * Creates the znode and its parents where they are missing. Existing ones stay as they are.
+ * Creates the znode and any missing parents. Existing znodes are not changed.
  * @throws NONODE if the parent of the chroot is missing
  */
 export async function ensurePath(

@@ -20,13 +20,19 @@ import { lookUntil, type Watches } from './watches.ts';
 
 /** Options of `take`. */
 export interface QueueOptions extends AclOptions {
-  /** Default `curator`. `kazoo-locking` is the queue of `enqueue` and `claim`. */
+  /**
+   * The library whose znode layout is used. Default `curator`. `kazoo-locking` selects the layout
+   * that `enqueue` and `claim` use.
+   */
   readonly znodes?: Znodes | 'kazoo-locking' | undefined;
 }
 
 /** Options of `put`. */
 export interface PutOptions extends QueueOptions {
-  /** 0 to 999, the lowest first. Default 100. Curator's queue has no priorities. */
+  /**
+   * The item's priority, from 0 to 999. Lower numbers are delivered first. Default 100. Ignored
+   * with the default `curator` layout, which has no priorities.
+   */
   readonly priority?: number | undefined;
 }
 
@@ -34,8 +40,9 @@ const LAYOUTS = ['curator', 'kazoo', 'kazoo-locking'] as const;
 const NONE: ReadonlySet<string> = new Set();
 
 /**
- * Adds an item. Like `create`, it fails if no server can be reached.
- * @throws CONNECTIONLOSS with `outcome: 'unknown'`: it may be in the queue
+ * Adds an item to the queue at `path`, for consumers that use `take`. Like `create`, this call
+ * fails if no server can be reached.
+ * @throws CONNECTIONLOSS with `outcome: 'unknown'` if the item may or may not have been added
  */
 export async function put(
   zk: ZooKeeperClient,
@@ -52,9 +59,11 @@ export async function put(
 }
 
 /**
- * Removes the first item and returns its data. Waits for one if there is none. Once the delete is
- * sent, an abort waits for its answer, so that the item is not lost.
- * @throws CONNECTIONLOSS with `outcome: 'unknown'`: an item may be taken and lost
+ * Removes the first item from the queue at `path` and returns its data. Waits if the queue is
+ * empty. If `signal` is aborted after the delete request was sent, the call still waits for the
+ * reply, so that the item is not lost.
+ * @throws CONNECTIONLOSS with `outcome: 'unknown'` if an item may have been removed without being
+ * returned
  */
 export async function take(
   zk: ZooKeeperClient,

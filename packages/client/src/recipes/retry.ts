@@ -9,7 +9,7 @@ export interface RetryOptions extends CallOptions {
   readonly attempts?: number | undefined;
   /** Pause before the second attempt, in ms. It doubles for each later attempt. Default 50. */
   readonly pauseMs?: number | undefined;
-  /** Longest pause, ms. Default 5000. */
+  /** Maximum pause, in ms. Default 5000. */
   readonly pauseMsMax?: number | undefined;
   /** Also retry if the failed attempt may have been applied. Default false. */
   readonly idempotent?: boolean | undefined;
@@ -17,7 +17,11 @@ export interface RetryOptions extends CallOptions {
 
 const PASSING = new Set(['CONNECTIONLOSS', 'OPERATIONTIMEOUT', 'REQUESTTIMEOUT', 'THROTTLEDOP']);
 
-/** @example await retry(() => zk.setData('/state', text), { idempotent: true }); */
+/**
+ * Calls `work`, and retries with exponential backoff after a timeout, overload or connection loss.
+ * An attempt that may have been applied is retried only if `idempotent` is set.
+ * @example await retry(() => zk.setData('/state', text), { idempotent: true });
+ */
 export async function retry<T>(
   work: () => Promise<T>,
   { attempts = 10, pauseMs = 50, pauseMsMax = 5000, idempotent = false, signal }: RetryOptions = {},

@@ -26,7 +26,8 @@ interface Semaphore {
 }
 
 /**
- * Runs `work` with one of `leases` leases. All clients must give the same number.
+ * Runs `work` while holding one lease of the semaphore at `path`. `leases` is the total number of
+ * leases, and all clients must pass the same value.
  * @example await withLease(zk, '/limits/exports', 3, () => exportAll());
  */
 export async function withLease<T>(
@@ -39,7 +40,10 @@ export async function withLease<T>(
   return await whileHeld(zk, await acquireLease(zk, path, leases, options), options.signal, work);
 }
 
-/** Waits for one of `leases` leases. The caller must release it, also after it is lost. */
+/**
+ * Waits for one lease of the semaphore at `path`, which has `leases` leases in total. The caller
+ * must call `release`, even if the lease has been lost.
+ */
 export async function acquireLease(
   zk: ZooKeeperClient,
   path: string,

@@ -13,7 +13,7 @@ import { textOf } from './values.ts';
 /** One instance of a service. */
 export interface Service {
   readonly name: string;
-  /** Random if it is not given. */
+  /** The ID of this instance. Default: a random ID. */
   readonly id?: string | undefined;
   readonly address: string;
   readonly port?: number | undefined;
@@ -22,8 +22,8 @@ export interface Service {
 }
 
 /**
- * Makes the instance visible until it is released, as `join` does. To change it, register it again
- * with the same `id`.
+ * Registers a service instance, so that `discover` finds it until the returned Membership is
+ * released. To update an instance, register it again with the same `id`.
  * @example await register(zk, '/services', { name: 'mail', address: '10.0.0.7', port: 25 });
  */
 export async function register(
@@ -49,8 +49,8 @@ export async function register(
 }
 
 /**
- * Yields all instances of the service, immediately and after each change. A child whose data is not
- * a JSON object is left out.
+ * Yields all instances of the service, immediately and after each change. Znodes whose data is not
+ * a JSON object are skipped.
  */
 export async function* discover(
   zk: ZooKeeperClient,

@@ -4,19 +4,22 @@ import type { ZooKeeperClient } from '../client/client.ts';
 import type { CallOptions } from '../client/client-options.ts';
 import { type TreeChange, watchCache } from './cache.ts';
 
-/** The data of each znode, by its path. */
+/** Maps the path of each znode in a subtree to its data. */
 export type Tree = ReadonlyMap<string, Uint8Array>;
 
 /** What `watchTree` yields with `changes: true`. */
 export interface TreeUpdate {
-  /** The same map each time. It changes only while the loop waits for the next update. */
+  /**
+   * The current subtree. Every update reuses the same map. The map does not change while the body
+   * of your loop runs.
+   */
   readonly tree: Tree;
   /** The changes since the previous update. The first update lists every znode as `created`. */
   readonly changes: readonly TreeChange[];
 }
 
 /**
- * Yields what has changed in the subtree, at a cost that does not depend on its size.
+ * Yields the changes in a subtree. The cost of an update does not depend on the subtree's size.
  * @example for await (const { changes } of watchTree(zk, '/jobs', { changes: true })) log(changes);
  */
 export function watchTree(

@@ -16,8 +16,8 @@ export function textOf(data: Uint8Array | null): string {
 }
 
 /**
- * Yields the result of `parse` for the data, immediately and after each change, and null while the
- * znode is missing. An error from `parse` ends the loop.
+ * Yields the znode's data as parsed by `parse`, immediately and after each change. Yields null if
+ * the znode does not exist. An error from `parse` ends the loop.
  * @example for await (const limits of watchValue(zk, '/limits', JSON.parse)) apply(limits);
  */
 export async function* watchValue<T>(
@@ -32,7 +32,7 @@ export async function* watchValue<T>(
   }
 }
 
-/** The data as UTF-8 text; undefined if the znode is missing. */
+/** Returns the znode's data as UTF-8 text, or undefined if the znode does not exist. */
 export async function getText(
   zk: ZooKeeperClient,
   path: string,
@@ -43,7 +43,10 @@ export async function getText(
   return found === null ? undefined : textOf(found.data);
 }
 
-/** The data as JSON; undefined if the znode is missing or empty. @throws SyntaxError */
+/**
+ * Returns the znode's data parsed as JSON, or undefined if the znode is missing or empty.
+ * @throws SyntaxError if the data is not valid JSON
+ */
 export async function getJson<T = unknown>(
   zk: ZooKeeperClient,
   path: string,
@@ -53,8 +56,8 @@ export async function getJson<T = unknown>(
 }
 
 /**
- * Sets the data, and creates the znode and its parents if they are missing.
- * @throws CONNECTIONLOSS with `outcome: 'unknown'`: it may have been set
+ * Stores `text` in the znode. Creates the znode and its parents if they are missing.
+ * @throws CONNECTIONLOSS with `outcome: 'unknown'` if the data may or may not have been written
  */
 export async function setText(
   zk: ZooKeeperClient,
@@ -87,7 +90,7 @@ async function write(
   }
 }
 
-/** As `setText`, with the value as JSON. */
+/** Like `setText`, but stores the value as JSON. */
 export async function setJson(
   zk: ZooKeeperClient,
   path: string,
@@ -98,9 +101,10 @@ export async function setJson(
 }
 
 /**
- * Replaces the value with the result of `change`, and returns the new value. `change` is called
- * again if another client wrote in between. It gets undefined if the znode is missing or empty.
- * @throws CONNECTIONLOSS with `outcome: 'unknown'`: it may have been changed
+ * Atomically updates the JSON value in a znode, and returns the new value. `change` receives the
+ * current value, or undefined if the znode is missing or empty, and returns the value to store. If
+ * another client writes first, `change` is called again.
+ * @throws CONNECTIONLOSS with `outcome: 'unknown'` if the value may or may not have been written
  * @example await updateJson(zk, '/limits', (old = {}) => ({ ...old, jobs: 4 }));
  */
 export async function updateJson<T>(

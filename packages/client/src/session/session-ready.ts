@@ -1,6 +1,6 @@
 /**
- * Defines the outputs of the session state machine. The code that drives the machine must process
- * them in this order, and then clear them:
+ * Defines the outputs of the session state machine. The machine performs no I/O, so its caller must
+ * carry out the outputs in this order, and then clear them:
  * 1. `hangUp`: close a connection.
  * 2. `dial`: open a connection.
  * 3. `bytes`: send data on the open connection.

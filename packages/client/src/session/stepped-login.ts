@@ -3,8 +3,8 @@
  * each result from the mechanism and each reply from the server. It then decides whether the login
  * continues, has succeeded or has failed. It does not interpret tokens.
  *
- * A reply of OK with a null token is ambiguous (client-protocol.md 13.6). The reply has three
- * possible meanings:
+ * The server may reply OK with a null token, which is ambiguous (client-protocol.md 13.6). The
+ * reply has three possible meanings:
  * - The server does not support SASL.
  * - The login failed, but the server tolerates the failure.
  * - The server accepted the last token.

@@ -1,7 +1,8 @@
 /**
  * WritableSearch looks for a server that accepts writes while the client is connected to a
  * read-only server. It selects one candidate server at a time, at growing intervals. The caller
- * sends `isro` to the selected server and acts on the answer. See client-protocol.md 18.
+ * asks the selected server whether it is read-only, with the four-letter word `isro`. See
+ * client-protocol.md 18.
  */
 
 import type { ServerAddress } from './connect-string.ts';

@@ -8,9 +8,9 @@
  * - `ZXID_MIN` represents the smallest signed long. A server sends this value in an election when
  *   it has no vote.
  *
- * When a 64-bit zxid is converted to a number, any other value outside 0..2^53-1 is clamped. To
- * reject an out-of-range value instead, check its two 32-bit halves before the conversion. See
- * quorum-protocol.md 1.2 and ZooKeeper's `ZxidUtils`.
+ * Converting a 64-bit zxid to a number preserves these two values, and clamps all others to the
+ * range 0..2^53-1. A caller that must reject out-of-range zxids has to check the two 32-bit halves
+ * before the conversion. See quorum-protocol.md 1.2 and ZooKeeper's `ZxidUtils`.
  */
 
 /** Largest epoch that a zxid can carry exactly. */

@@ -1,8 +1,8 @@
 /**
- * Encodes and decodes the two records of the session handshake, which are sent without a header.
- * The final readOnly byte is optional, and is represented as null when absent. Clients older than
- * 3.4 and several libraries omit the byte. A server's response includes the byte only if the
- * request included it. See client-protocol.md 2.
+ * Encodes and decodes the connect request and the connect response, which start a session and are
+ * sent without a header. The final readOnly byte is optional, and is represented as null when
+ * absent. Clients older than 3.4 and several libraries omit the byte. A server's response includes
+ * the byte only if the request included it. See client-protocol.md 2.
  */
 
 import { type Codec, data, int, record, type ValueOf, zxid } from './record.ts';

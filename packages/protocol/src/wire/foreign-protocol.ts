@@ -1,8 +1,8 @@
 /**
  * Detects TLS or HTTP traffic that is sent to a ZooKeeper port by mistake. It checks the first four
  * bytes for a TLS handshake record (0x16, then version 3.x; RFC 8446, 5.1) or an HTTP method. Valid
- * ZooKeeper traffic never matches, because it starts with a small length, a four-letter word, a
- * server ID or a packet type.
+ * ZooKeeper traffic is never mistaken for either, because it starts with a small length, a
+ * four-letter word, a server ID or a packet type.
  */
 
 export type ForeignProtocol = 'TLS' | 'HTTP';

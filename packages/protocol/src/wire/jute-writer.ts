@@ -1,9 +1,9 @@
 /**
  * JuteWriter appends values in jute, ZooKeeper's binary encoding, to its own buffer. `position` is
  * both the write cursor and the number of bytes written. When the buffer is full, the writer
- * replaces it with a buffer of twice the size. Any write can therefore make a reference to the
- * buffer or its view stale. Callers should keep offsets instead. Writes after a `reset` overwrite
- * the earlier content. `toBytes` returns a copy of the content.
+ * replaces it with a buffer of twice the size. Callers should therefore keep offsets, not
+ * references to the buffer or its view. `toBytes` returns a copy of the content. Writes after a
+ * `reset` overwrite the earlier content.
  */
 
 import { copyBytes, copyInto } from '../base/bytes.ts';

@@ -1,8 +1,10 @@
 /**
  * Defines the bodies of successful replies, which follow a ReplyHeader. Operations that are not
- * listed here have no reply body (client-protocol.md 4). Zabra's servers never write null strings
- * or vectors in a reply body, because several clients cannot decode them. A null string or vector
- * from another server is decoded as empty. Null znode data is preserved.
+ * listed here have no reply body (client-protocol.md 4).
+ *
+ * Zabra's servers never write null strings or vectors in a reply body, because several clients
+ * cannot decode them. If another server sends one, it is decoded as empty. Znode data, in contrast,
+ * can be null and is decoded as null.
  */
 
 import { acls, stat } from './fields.ts';
