@@ -1,9 +1,9 @@
 /**
  * Determines the `x509` identity of a caller of the AdminServer. The AdminServer's TLS port
- * verifies certificates against the quorum truststore. As in Apache ZooKeeper, this file also
- * verifies the certificate against the client truststore. Without this second check, the quorum's
- * CA could issue a certificate that impersonates a client. Such a certificate could claim any
- * identity that appears in an ACL or in `X509AuthenticationProvider.superUser`.
+ * verifies certificates against the quorum truststore. This file also verifies the certificate
+ * against the client truststore, as Apache ZooKeeper does. Otherwise, the quorum's CA could issue a
+ * certificate that impersonates any client, including the super user
+ * (`X509AuthenticationProvider.superUser`).
  */
 
 import type net from 'node:net';

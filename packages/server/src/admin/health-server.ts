@@ -121,7 +121,7 @@ function body(path: string, passes: boolean, status: PeerStatus): string {
 
 function reasonOf(status: PeerStatus): string {
   const { recovered, role, phase, serving, unreachable, damage, divergence } = status;
-  if (!recovered) return 'The history on disk is being loaded';
+  if (!recovered) return 'The data is still being loaded from disk';
   if (damage !== null) return `The data is damaged and is waiting for repair. ${damage}`;
   if (divergence !== null && !serving) return `The data may have diverged. ${divergence}`;
   if (role === 'looking') return ['No leader is known', ...unreachable.map(asReason)].join('. ');

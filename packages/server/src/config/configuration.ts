@@ -1,9 +1,11 @@
 /**
  * Reads a server's configuration from the arguments of `zabra server` and the environment, without
  * validating the values. The arguments name a zoo.cfg or have the short form
- * `port dataDir [tickTime [maxClientCnxns]]`. System properties come from JVM flags, because
- * scripts for Apache's server pass them in that form. The server, `zabra doctor`, the scripts in
- * `bin/` and the commands for Kubernetes pods all read zoo.cfg through this module.
+ * `port dataDir [tickTime [maxClientCnxns]]`. System properties are read from `-D` flags, because
+ * existing scripts for Apache's server pass them that way.
+ *
+ * The server, `zabra doctor`, the scripts in `bin/` and the commands for Kubernetes pods all read
+ * zoo.cfg through this module.
  */
 
 import path from 'node:path';

@@ -1,7 +1,7 @@
 /**
- * Defines the names and contents of the files next to zoo.cfg that store the ensemble's
- * configuration (storage-and-config.md 12.6). Zabra and Apache's server can read each other's
- * files.
+ * Defines the names and contents of the dynamic configuration files, which are stored next to
+ * zoo.cfg and list the ensemble's servers (storage-and-config.md 12.6). Zabra and Apache's server
+ * can read each other's files.
  *
  *   zoo.cfg.dynamic.<hex version>  holds the committed configuration, without a version line
  *   zoo.cfg.dynamic.next           holds a proposed configuration, with a version line

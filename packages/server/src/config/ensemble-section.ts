@@ -36,7 +36,7 @@ export function readEnsembleSection(values: ConfigValues): EnsembleSection {
   if (entries.length === 0) {
     refuseLostMembers(lines);
     if (standaloneEnabled) return { members: null, isDistributed: false };
-    throw new ConfigError('Cannot start with standaloneEnabled=false and no participant');
+    throw new ConfigError('Cannot start: standaloneEnabled=false, but no participant is listed');
   }
   const { config: members, error } = parseEnsembleEntries(entries, version);
   if (members === null) throw new ConfigError(error);

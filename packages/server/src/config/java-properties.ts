@@ -1,6 +1,6 @@
 /**
- * Provides the system properties that a JVM sets by itself, because JAAS and logging files may
- * refer to them.
+ * Emulates the system properties that a JVM defines automatically. JAAS files and logging
+ * configurations may refer to these properties.
  */
 
 import os from 'node:os';

@@ -1,7 +1,7 @@
 /**
- * `bin/zkEnv.sh` passes the logging settings in `ZABRA_LOG*` environment variables, because
- * SERVER_JVMFLAGS cannot hold a path with white space. This file turns the variables into the
- * system properties that Apache's server would get from its scripts and its class path.
+ * Converts the `ZABRA_LOG*` environment variables into the system properties that configure logging
+ * in Apache's server. `bin/zkEnv.sh` passes the logging settings in these variables, because
+ * SERVER_JVMFLAGS cannot hold a path that contains white space.
  */
 
 import fs from 'node:fs';

@@ -33,5 +33,5 @@ function numberIn(text: string): number {
 export function missingMyid(dataDir: string): string {
   const file = myidPath(dataDir);
   const found = fs.existsSync(file) ? 'is not a file' : 'is missing';
-  return `"${file}" ${found}, expected the id of this server: the N of its own line "server.N="`;
+  return `"${file}" ${found}, expected the id of this server (the N in its "server.N" key)`;
 }

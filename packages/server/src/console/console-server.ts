@@ -1,4 +1,7 @@
-/** The HTTP server of `zabra console`: checks each request, then serves a file or a data route. */
+/**
+ * The HTTP server of `zabra console`. It checks that each request is allowed, and then serves a
+ * static file or an API call.
+ */
 
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** Maps each data route of the console to its implementation. */
+/** Maps each API route of the web console to its implementation. */
 
 import type { Access } from './access/access.ts';
 import type { Visitors } from './access/visitors.ts';

@@ -1,4 +1,7 @@
-/** The entry point of the console's page: the header, and the view that the address selects. */
+/**
+ * The entry point of the web console's page. It renders the header and the view that the URL
+ * selects.
+ */
 
 import { render } from 'preact';
 import { useEffect } from 'preact/hooks';

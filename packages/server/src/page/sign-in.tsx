@@ -1,4 +1,4 @@
-/** Lets a visitor sign in with a ZooKeeper identity, and sign out again. */
+/** Lets a web console user sign in with a ZooKeeper identity, and sign out again. */
 
 import { useState } from 'preact/hooks';
 import { useAction } from './base/requests.ts';

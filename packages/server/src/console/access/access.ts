@@ -1,8 +1,8 @@
 /**
- * Access: the part of the live tree that a console user (a visitor) may see during one request. The
- * console opens the visitor's session, so the servers also give that session the console's `ip` and
- * `x509` identities. To keep the visitor from gaining their permissions, this class checks each ACL
- * again without them (ADR 41).
+ * Access reads the live tree for one request of a web console user, and enforces that user's
+ * permissions. The console connects to the servers on the user's behalf, so the session also has
+ * the console's own `ip` and `x509` identities. The user must not gain permissions from these
+ * identities, so this class checks each ACL again and ignores them (ADR 41).
  */
 
 import { createHmac, randomBytes } from 'node:crypto';
@@ -112,7 +112,7 @@ export class Access {
       const isSame = result.stat.czxid === stat.czxid && result.stat.aversion === stat.aversion;
       if (isSame) return { ...result, acl };
     }
-    throw new Refusal('conflict', `Cannot read "${path}": it keeps being replaced. Try again`);
+    throw new Refusal('conflict', `Cannot read "${path}": it keeps being recreated. Try again`);
   }
 
   #mayAdmitConsole({ scheme, id }: Acl): boolean {

@@ -1,7 +1,7 @@
 /**
- * Evaluates an ACL against the identities that a visitor has proved. Entries of the schemes `ip`
- * and `x509` never match, because the servers see only the console's address and certificate
- * (ADR 41).
+ * Evaluates an ACL against the authenticated identities of a web console user. Entries of the
+ * schemes `ip` and `x509` never match, because the servers see only the console's address and
+ * certificate (ADR 41).
  */
 
 import { createHash } from 'node:crypto';

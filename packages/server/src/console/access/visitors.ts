@@ -1,6 +1,7 @@
 /**
- * Keeps one ZooKeeper session for each visitor who has signed in, and one shared session for all
- * anonymous visitors. No session uses the console's own login. Idle sessions are closed.
+ * Keeps one ZooKeeper session for each web console user (visitor) who has signed in, and one shared
+ * session for all anonymous visitors. None of these sessions uses the console's own login. Idle
+ * sessions are closed.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -53,8 +54,8 @@ export class Visitors {
     }
     const count = this.#byKey.size - Number(this.#byKey.has(ANONYMOUS)) + this.#openingCount;
     if (count >= SIGNED_IN_MAX) {
-      const remedy = 'Try again after a visitor has signed out or been idle for 30 minutes';
-      throw new Refusal('busy', `Cannot sign in: there are ${SIGNED_IN_MAX} visitors. ${remedy}`);
+      const remedy = 'Try again after a user has signed out or been idle for 30 minutes';
+      throw new Refusal('busy', `Cannot sign in: ${SIGNED_IN_MAX} users are signed in. ${remedy}`);
     }
     const client = this.#open(login);
     this.#openingCount++;

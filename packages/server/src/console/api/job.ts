@@ -1,4 +1,7 @@
-/** Reports the progress of one request to the page, and cancels the work if the page goes away. */
+/**
+ * Reports the progress of a web console request to the browser, and cancels the work if the browser
+ * disconnects.
+ */
 
 import { counted } from '../../host/amount-text.ts';
 import type { WorkProgress } from '../../subtree/work-progress.ts';

@@ -1,4 +1,4 @@
-/** Computes relations between znode paths for the console's server and its page. */
+/** Provides helpers for znode paths that the web console uses on the server and in the browser. */
 
 export function parentOf(path: string): string {
   return path.slice(0, path.lastIndexOf('/')) || '/';

@@ -1,4 +1,4 @@
-/** Classifies the errors of the console's routes, and words them for a visitor. */
+/** Classifies the errors of the web console's API, and turns them into messages for the user. */
 
 import { isZooKeeperError } from '@zabra/client';
 import type { ErrorKind } from './shapes.ts';

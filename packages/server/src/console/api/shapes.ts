@@ -1,6 +1,7 @@
 /**
- * The requests and replies between the console's page and its server. They are internal, and may
- * change in any release. All 64-bit numbers are text, because a JSON number would round them.
+ * Defines the requests and replies that the web console's page and server exchange. They are
+ * internal, and may change in any release. All 64-bit numbers are sent as strings, because a JSON
+ * number would round them.
  */
 
 export type Compression = 'none' | 'gzip' | 'zlib';

@@ -1,6 +1,6 @@
 /**
- * Reports the busiest clients and paths as `zabra top` does. Omits paths that the visitor may not
- * see.
+ * Reports the busiest clients and paths for the web console, as `zabra top` does. Omits paths that
+ * the user has no permission to see.
  */
 
 import type { PathRow } from '../../peer/view/activity-report.ts';
@@ -33,8 +33,8 @@ export async function busiest(
     return { ...(await rowOf(row)), address: row.address, user: row.user };
   });
   const notes = activity.members.flatMap(({ address, reason, showsPaths }) => {
-    if (reason !== null) return `No activity from ${address}: ${reason}`;
-    return showsPaths ? [] : `No paths from ${address}: add topp to its 4lw.commands.whitelist`;
+    if (reason !== null) return `Cannot show the activity on ${address}: ${reason}`;
+    return showsPaths ? [] : `${address} hides paths: add topp to its 4lw.commands.whitelist`;
   });
   const rows = await Promise.all([Promise.all(clients), Promise.all(activity.paths.map(rowOf))]);
   return { clients: rows[0], paths: rows[1], notes };

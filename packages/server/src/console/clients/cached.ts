@@ -1,6 +1,6 @@
 /**
- * Caches a recent result for all visitors, so that the number of requests to the servers does not
- * grow with the number of open browser tabs.
+ * Caches the result of a query briefly, and shares it among all web console users, so that the
+ * number of requests to the servers does not grow with the number of open browser tabs.
  */
 
 export class Cached<Value> {

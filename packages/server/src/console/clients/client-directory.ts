@@ -1,6 +1,7 @@
 /**
- * Collects the connections, ephemerals, watches and activity of all members with four-letter words.
- * The results are unfiltered: they contain session IDs and paths that a visitor may not see.
+ * Uses four-letter words to collect the connections, ephemeral znodes, watches and activity of all
+ * ensemble members. The results contain all session IDs and paths, so the caller must filter them
+ * before showing them to a web console user.
  */
 
 import { setTimeout as pause } from 'node:timers/promises';

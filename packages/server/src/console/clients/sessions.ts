@@ -1,4 +1,7 @@
-/** Lists the sessions of an ensemble, and the ephemerals and watches that a visitor may see. */
+/**
+ * Lists an ensemble's sessions for the web console, with those of their ephemeral znodes and
+ * watches that the user has permission to see.
+ */
 
 import { type Access, aliasOf } from '../access/access.ts';
 import { filtered, Visibility } from '../access/visibility.ts';

@@ -1,4 +1,4 @@
-/** Computes the points of the console's charts from consecutive polls of the members. */
+/** Computes the data points of the web console's charts from periodic polls of the servers. */
 
 import { epochOf } from '@zabra/protocol';
 import type { MemberState } from '../../remote/member-state.ts';

@@ -1,6 +1,6 @@
 /**
- * Polls the members with four-letter words, which need neither a session nor a quorum. All pages
- * share the result, so the load on the members does not depend on the number of visitors.
+ * Polls the ensemble's servers for the web console. It uses four-letter words, which need neither a
+ * session nor a quorum. All browsers share the result, so more users do not cause more load.
  */
 
 import type { ConnectionOptions } from 'node:tls';
@@ -116,7 +116,7 @@ export class Monitor {
   async #readEvents({ place, version }: MemberState): Promise<void> {
     const address = addressOf(place);
     if (version !== null && !version.includes('zabra')) {
-      this.#silence.set(address, 'these reports need Zabra, but it runs Apache ZooKeeper');
+      this.#silence.set(address, 'it runs Apache ZooKeeper, and these reports need Zabra');
       return;
     }
     // A member without a leader has no version. Apache's would log a warning for each attempt.

@@ -1,6 +1,7 @@
 /**
- * Collects the events of an ensemble. Members that run Zabra report their own events and the cause
- * of each. The console also records an event when any member's role changes between two polls.
+ * Collects ensemble events, such as elections, for the web console's timeline. Members that run
+ * Zabra report their own events and the cause of each. The console also records an event when any
+ * member's role changes between two polls.
  */
 
 import { epochOf } from '@zabra/protocol';

@@ -1,4 +1,4 @@
-/** Observes a replay of the history, and keeps the latest changes within one subtree. */
+/** Collects the latest changes in one subtree while the transaction log is replayed. */
 
 import type { Acl } from '@zabra/client';
 import { hex } from '../../offline/archive/manifest.ts';

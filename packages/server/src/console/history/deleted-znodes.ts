@@ -1,7 +1,7 @@
 /**
- * Collects the znodes that one recursive deletion removed, each in its last state. Clients delete a
- * subtree from its leaves up, while other clients may still write to it. The state to restore may
- * therefore never have existed at a single point in time.
+ * Collects the znodes that a recursive deletion removed, so that they can be restored. Each znode
+ * is recorded as it was just before its own deletion. Other clients may write to a subtree while it
+ * is being deleted, so the result may differ from every state that the subtree actually had.
  */
 
 import type { TreeSource, Znode } from '../../subtree/znode.ts';

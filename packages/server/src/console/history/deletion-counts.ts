@@ -1,6 +1,6 @@
 /**
- * Measures recursive deletions: for each deleted znode, counts the descendants that the same
- * session deleted just before.
+ * Determines the size of recursive deletions in the transaction log. For each deleted znode, it
+ * counts the descendants that the same session deleted just before.
  */
 
 import { lineageOf } from '../api/paths.ts';

@@ -1,6 +1,6 @@
 /**
- * The child process that answers one question about the history. It loads a whole snapshot, so it
- * runs separately from the console and at a low priority. Its memory is freed when it exits.
+ * The child process that runs one web console query about past changes. It loads a whole snapshot,
+ * so it runs separately from the console and at a low priority. Its memory is freed when it exits.
  */
 
 import fs from 'node:fs';

@@ -1,4 +1,7 @@
-/** Answers a visitor's questions about the history, with one child process at a time. */
+/**
+ * Runs the web console's queries about past changes to the tree. Each query runs in a child
+ * process, and only one runs at a time.
+ */
 
 import { spawn } from 'node:child_process';
 import process from 'node:process';
@@ -21,7 +24,7 @@ const ANSWER_MS_MAX = 10 * 60_000;
 const CHECKS_AT_ONCE = 100;
 const SESSIONS_MAX = 10_000;
 const OUTDATED =
-  'Some znodes were deleted, or their ACL was changed, after the end of the history. Only a ' +
+  'Some znodes were deleted or had their ACL changed after the last recorded change. Only a ' +
   'super user can see these znodes until the history has caught up';
 
 export class History {

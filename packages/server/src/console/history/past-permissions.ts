@@ -1,6 +1,7 @@
 /**
- * Applies ACLs to the history of a subtree. A visitor may see a change only if the znode and its
- * ancestors within the subtree were readable at that time, and at all later times.
+ * Decides which past changes in a subtree a web console user may see. The user needs read
+ * permission on the changed znode and on its ancestors within the subtree. That permission must
+ * have existed continuously since the change.
  */
 
 import { Perms } from '@zabra/client';

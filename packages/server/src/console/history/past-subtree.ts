@@ -1,6 +1,7 @@
 /**
- * Observes a replay of the history, and exports a subtree for a restore: either the subtree's state
- * before a given transaction, or the znodes that were deleted together with the subtree's root.
+ * Exports an earlier state of a subtree while the transaction log is replayed, so that the web
+ * console can restore it. The export contains either the subtree as it was before a given
+ * transaction, or the znodes that a recursive deletion removed.
  */
 
 import { hex } from '../../offline/archive/manifest.ts';
@@ -148,7 +149,7 @@ export class PastSubtree implements ReplayObserver {
     const { root, beforeZxid } = this.#query;
     const source = this.#deleted.tree();
     if (this.#deleted.byPath.get(root)?.zxid !== beforeZxid) {
-      this.#refuse(`it is ephemeral, or ${hex(beforeZxid)} did not delete it`);
+      this.#refuse(`it is ephemeral, or was not deleted by transaction ${hex(beforeZxid)}`);
     }
     for (const [path, { zxid, isReadable }] of this.#deleted.byPath) {
       if (!isReadable) throw forbidden('read a znode in', root);

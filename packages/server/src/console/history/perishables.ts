@@ -1,6 +1,7 @@
 /**
- * Finds restored znodes that a server would delete again. Servers delete containers and znodes with
- * a TTL once they have no children, and do not tell clients which znodes are of these kinds.
+ * Finds znodes that would disappear again after the web console restores them. A server
+ * automatically deletes container and TTL znodes that have no children. Servers do not tell clients
+ * which znodes are of these kinds, so this file examines the stored data instead.
  */
 
 import { kindOf, type Znode } from '../../subtree/znode.ts';

@@ -1,4 +1,4 @@
-/** Reads the body of a request to a data route, and writes the reply as lines of JSON. */
+/** Reads the body of a request to the web console's API, and writes the reply as lines of JSON. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { sizeText } from '../../host/amount-text.ts';

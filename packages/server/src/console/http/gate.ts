@@ -1,9 +1,9 @@
 /**
- * Decides whether a request may reach the console at all: its Host and Origin must be the
- * console's own, and it must carry the token (ADR 41).
+ * Decides whether the web console accepts an HTTP request. The Host and Origin headers must match
+ * the console's address, and the request must carry the console's access token (ADR 41).
  *
  * Browsers send a cookie to every port of a host, so the console's cookie grants access only to the
- * page's static files. The data routes require the token itself in a header.
+ * page's static files. API calls must send the token in a header.
  */
 
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';

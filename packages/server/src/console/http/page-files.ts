@@ -1,4 +1,6 @@
-/** Serves the built page from memory, and the form that asks for the token. */
+/**
+ * Serves the web console's static files from memory, and the form that asks for the access token.
+ */
 
 import fs from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';

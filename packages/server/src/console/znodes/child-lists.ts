@@ -1,6 +1,7 @@
 /**
- * Serves the children of a znode in pages. ZooKeeper can only return all names at once, so the
- * sorted lists of the znodes that were visited last are cached. Permissions are checked first.
+ * Lists the children of a znode one page at a time, for the web console. ZooKeeper can only return
+ * all names at once, so the sorted lists of recently viewed znodes are cached. The user's
+ * permissions are checked before a cached list is used.
  */
 
 import type { Stat } from '@zabra/client';

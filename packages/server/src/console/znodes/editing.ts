@@ -1,4 +1,7 @@
-/** Creates a znode, or changes its data or ACL if the znode is still as the visitor saw it. */
+/**
+ * Creates znodes and changes their data or ACL for the web console. A change is rejected if the
+ * znode was modified after the user loaded it.
+ */
 
 import { type Acl, Perms, type Stat } from '@zabra/client';
 import { aclOfWord } from '../../subtree/acl-text.ts';

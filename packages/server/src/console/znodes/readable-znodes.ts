@@ -1,7 +1,7 @@
 /**
- * Walks a live subtree with the permissions of a console user. Small batches keep the servers from
- * being flooded, and keep memory use independent of the number of znodes. Parents come before their
- * children.
+ * Walks a live subtree with the permissions of a console user. It visits parents before their
+ * children. It reads in small batches, which limits the load on the servers and keeps memory use
+ * independent of the number of znodes.
  */
 
 import type { Access, Lookup } from '../access/access.ts';

@@ -1,6 +1,6 @@
 /**
- * Provides the view of the live tree that exports and imports use. A read fails if the visitor
- * lacks permission.
+ * Reads the live tree for the web console's exports and imports. A read fails if the user lacks
+ * permission.
  */
 
 import { Perms } from '@zabra/client';

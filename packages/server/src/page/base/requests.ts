@@ -1,4 +1,6 @@
-/** Hooks that load data from the console's server, keep it current, and run a visitor's actions. */
+/**
+ * UI hooks that load and refresh data from the web console's server, and run the user's actions.
+ */
 
 import { useEffect, useState } from 'preact/hooks';
 import type { RouteName } from '../../console/api/shapes.ts';

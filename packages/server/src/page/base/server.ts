@@ -1,6 +1,6 @@
 /**
- * Calls the data routes of the console's server, sending the console's access token and the key
- * that identifies the visitor.
+ * Calls the web console's API from the browser. Each call sends the console's access token and the
+ * key that identifies the user.
  */
 
 import type { Api, ErrorKind, ReplyLine, RouteName } from '../../console/api/shapes.ts';

@@ -1,4 +1,4 @@
-/** A small area chart of one measure, with its latest value and its peak. */
+/** A small area chart of one metric, with its latest value and its peak. */
 
 import type { Sample } from '../../console/api/shapes.ts';
 import { ageText, countText } from '../base/format.ts';

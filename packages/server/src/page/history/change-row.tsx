@@ -1,4 +1,7 @@
-/** One change in the History view. It opens to show the difference, and offers a restore. */
+/**
+ * A row of the History view that shows one change. The user can expand the row to see a diff and to
+ * restore the earlier state.
+ */
 
 import { useState } from 'preact/hooks';
 import type { HistoryRow } from '../../console/api/shapes.ts';

@@ -1,4 +1,7 @@
-/** The History view: the changes of a subtree, newest first, from a backup or a data directory. */
+/**
+ * The History view lists the changes in a subtree, newest first. The changes are read from a backup
+ * or a data directory.
+ */
 
 import { useState } from 'preact/hooks';
 import type { ConsoleInfo } from '../../console/api/shapes.ts';
@@ -59,7 +62,7 @@ function Changes({ path, allowsEdits }: { path: string; allowsEdits: boolean }) 
     <Card title={`Changes in ${path}`} tools={tools}>
       <StatusOf of={{ ...reply, data: page }} />
       {page?.rows.length === 0 && (
-        <Empty>This part of the log has no changes here that you may see.</Empty>
+        <Empty>This part of the log has no changes to this subtree that you may see.</Empty>
       )}
       <ol class="changes">
         {page?.rows.map((row) => (

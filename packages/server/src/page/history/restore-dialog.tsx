@@ -1,4 +1,7 @@
-/** Undoes a recursive deletion, or restores an earlier state of a subtree, after a preview. */
+/**
+ * A dialog that undoes a recursive deletion or restores an earlier state of a subtree. It shows a
+ * preview first.
+ */
 
 import { useState } from 'preact/hooks';
 import { counted } from '../../host/amount-text.ts';
@@ -54,8 +57,8 @@ export function RestoreDialog(props: RestoreProps) {
       )}
       {plan !== null && plan.perishableCount > 0 && (
         <Notice tone="warn">
-          Containers and znodes with a TTL ({plan.perishableCount} here) come back as such. A server
-          deletes them again when they have no children.
+          Restored containers and TTL znodes ({plan.perishableCount} here) keep their type, so a
+          server deletes them again when they have no children.
         </Notice>
       )}
       {plan?.mayBeIncomplete && (

@@ -1,4 +1,4 @@
-/** Previews an import or a restore with a dry run, and then runs it on request. */
+/** Previews an import or a restore with a dry run, and runs it when the user confirms. */
 
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';

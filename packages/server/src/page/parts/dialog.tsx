@@ -1,4 +1,7 @@
-/** A modal form. The browser keeps the focus inside it, and returns the focus when it closes. */
+/**
+ * A modal dialog with a form. The browser keeps the keyboard focus inside the dialog, and restores
+ * the previous focus when the dialog closes.
+ */
 
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';

@@ -48,6 +48,6 @@ export function PathLink({ path, target = path }: { path: string; target?: strin
 }
 
 export function SessionLabel({ session: { alias, id } }: { session: SessionName }) {
-  const hint = id === null ? 'An alias. Only administrators see session IDs' : 'Session ID';
+  const hint = id === null ? 'Session alias. Only administrators see the real ID' : 'Session ID';
   return <code title={hint}>{id ?? `#${alias}`}</code>;
 }

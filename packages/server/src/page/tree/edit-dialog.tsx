@@ -1,7 +1,7 @@
 /**
  * Edits the data of a znode, and shows the difference before saving. If another client has changed
- * the znode meanwhile, the draft is kept, and the visitor sees that change before deciding whether
- * to overwrite it.
+ * the znode meanwhile, the draft is kept, and the user sees that change before deciding whether to
+ * overwrite it.
  */
 
 import { useRef, useState } from 'preact/hooks';
