@@ -3,9 +3,8 @@
  * takes and restores snapshots, and closes client connections to shed load. It also checks whether
  * a caller has all permissions on the root znode.
  *
- * The adapter's methods are called between event loop iterations. However, a callback that is
- * passed to one of these methods runs in the middle of an iteration. A callback must therefore do
- * nothing but store its arguments.
+ * The adapter's methods are called between event loop iterations, but the callbacks passed to them
+ * run during an iteration. A callback must therefore only store its result for later use.
  */
 
 import { type Id, Perms, utf8Encode } from '@zabra/protocol';

@@ -1,4 +1,7 @@
-/** Booth: a scripted election port of another member, which the server under test dials. */
+/**
+ * Simulates the election port of another ensemble member in tests. The server under test connects
+ * to this port, and the test controls the replies.
+ */
 
 import assert from 'node:assert/strict';
 import {

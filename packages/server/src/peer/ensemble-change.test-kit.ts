@@ -1,6 +1,7 @@
 /**
- * Reconfiguration helpers for a `MemberFixture`, which is server 3 of three. They script the
- * configurations that the other servers propose and commit.
+ * Provides helpers for reconfiguration tests. The server under test (`MemberFixture`) is server 3
+ * of a three-member ensemble. The helpers simulate the other servers, which propose and commit new
+ * configurations.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * Scripts for the other two servers of a `MemberFixture`: a leader that syncs the member, or a
- * learner that follows it.
+ * Simulates the other two members of a three-member ensemble for the server under test
+ * (`MemberFixture`). A simulated member acts either as that server's leader or as its learner.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * FixtureLink: the scripted remote end of a `MemberFixture`'s quorum connection. It records the
- * server's packets, and delivers the test's packets while the server is reading.
+ * Simulates the remote end of a quorum connection in tests. It records the packets that the server
+ * under test sends. It also delivers the test's packets, unless the server has paused reading.
  */
 
 import {

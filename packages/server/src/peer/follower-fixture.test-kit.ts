@@ -1,4 +1,4 @@
-/** FollowerFixture: server 3 as a serving follower, with a scripted leader. */
+/** Provides a test fixture in which server 3 follows a simulated leader and serves clients. */
 
 import assert from 'node:assert/strict';
 import {

@@ -1,13 +1,13 @@
 /**
- * Decides whether a server may start standalone with data that was written by an ensemble. A member
- * starts standalone if the server list is missing from its configuration by mistake. Its data would
- * then diverge from the data of the other members. The rules are:
+ * Decides whether a server may start standalone with data that was written by an ensemble. This
+ * situation arises if the server list is accidentally removed from a member's configuration. If the
+ * member ran standalone, its data would diverge from that of the other members. The rules are:
  *
- * - A data directory can contain a record that it belongs to an ensemble. With such a record, the
- * server starts standalone only if `zabra.alone` is true.
- * - Data directories of Apache ZooKeeper and of older Zabra releases have no such record. In this
- * case, the server warns if /zookeeper/config lists several servers. The server still starts,
- * because it may have been standalone for a long time.
+ * - Zabra marks the data directory of an ensemble member. If this marker is present, the server
+ * starts standalone only if `zabra.alone` is true.
+ * - Data directories of Apache ZooKeeper and of older Zabra releases have no marker. In this case,
+ * the server warns if /zookeeper/config lists several servers. The server still starts, because it
+ * may have been standalone for a long time.
  */
 
 import { zxidToHex } from '@zabra/protocol';
@@ -39,8 +39,8 @@ export function checkLoneStart(
     return { isRefused: false, sentence };
   }
   const sentence =
-    `Cannot run standalone with ${whose}: this would fork the history. Restore the server lines ` +
-    'in zoo.cfg. Set zabra.alone=true only if this server must run without the other servers';
+    `Cannot run standalone with ${whose}: the servers' data would diverge. Restore the server ` +
+    'lines in zoo.cfg. Set zabra.alone=true only if this server must run without the others';
   return { isRefused: true, sentence };
 }
 
@@ -48,8 +48,8 @@ export function checkLoneStart(
 export function standaloneGapText({ afterZxid, beforeZxid }: SuspectedGap): string {
   const [after, before] = [zxidToHex(afterZxid), zxidToHex(beforeZxid)];
   return (
-    `Transactions between 0x${after} and 0x${before} seem to be missing: the later digests do ` +
-    'not match. Restore the log file or a copy of the data, or set digest.enabled=false to ' +
-    'continue with the existing data'
+    `Transactions between 0x${after} and 0x${before} seem to be missing: the digests of later ` +
+    'transactions do not match. Restore the missing log file or a backup, or set ' +
+    'digest.enabled=false to continue with the existing data'
   );
 }

@@ -1,6 +1,6 @@
 /**
- * ReportFixture: a ServerFixture that records its log lines and requests reports as an operator
- * would.
+ * Provides a test server (`ServerFixture`) that records its log lines. Tests can request the same
+ * monitoring reports from it as an operator would.
  */
 
 import type { JuteWriter } from '@zabra/protocol';

@@ -1,7 +1,8 @@
 /**
- * ServerFixture: the client port of a standalone server with an in-memory disk and scripted
- * clients, run turn by turn. The fixture acts as the driver: it delivers input unless a connection
- * is paused, takes output as fast as the client reads, and reports closed connections.
+ * Runs a standalone server in tests, with an in-memory disk and simulated clients. The fixture
+ * replaces the event loop, and the test advances it one iteration at a time. It delivers input to
+ * connections that are not paused, passes output on as fast as each client reads, and reports
+ * closed connections to the server.
  */
 
 import assert from 'node:assert/strict';

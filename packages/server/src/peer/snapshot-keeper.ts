@@ -1,6 +1,6 @@
 /**
- * SnapshotKeeper: schedules snapshots and purges old ones. A snapshot is written when the log
- * reports that one is due, or on request.
+ * Schedules snapshots and purges old ones. A snapshot is written on request, or when the storage
+ * layer reports that the transaction log has grown enough since the last snapshot.
  */
 
 import type { ServerContext } from './context/server-context.ts';

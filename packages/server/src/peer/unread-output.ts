@@ -41,7 +41,7 @@ export class UnreadOutput {
     // The last one stays: listing a large directory may be what it takes to free memory.
     for (const connection of holders) {
       if (holders.size === 1 || total <= headroom.memory.bufferBytesMax) return;
-      const why = `${mibText(total)} of output is waiting for clients, more than memory allows`;
+      const why = `unsent output for all clients uses too much memory, ${mibText(total)} in total`;
       const message = `Closing ${connection.address}: ${why} (see zabra.memoryLimit)`;
       this.#server.log('warn', 'Headroom', message);
       stats.slowReaderCount++;

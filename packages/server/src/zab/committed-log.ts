@@ -1,8 +1,8 @@
 /**
  * Keeps the most recently committed transactions in memory, so that a leader can send them to a
  * learner in a DIFF (quorum-protocol.md 7). The number and total size of these transactions are
- * limited. A learner must never receive a history with a gap. Therefore, if a new transaction does
- * not directly follow the last stored one, all stored transactions are discarded.
+ * limited. The stored transactions must be consecutive, so that a DIFF never skips one. If a new
+ * transaction does not directly follow the last stored one, all stored transactions are discarded.
  */
 
 import { assert, counterOf, epochOf } from '@zabra/protocol';

@@ -9,25 +9,25 @@
  * Two servers use the lower of their versions, and skip trailing bytes that they do not know (ADR
  * 19). The versions are:
  *
- * 1. The marker is introduced. A leader may synchronize learners by TRUNC. The leader's snapshots
- * match their zxid exactly.
- * 2. The packets for leadership transfer are added (`own-packets.ts`). PINGs carry timeouts
- * (`heartbeat.ts`), and notifications carry the marker.
- * 3. Notifications end with `string proposed`, the text of an uncommitted configuration
+ * 1. Adds the marker. A leader may synchronize learners by TRUNC. The leader's snapshots contain
+ * exactly the transactions up to their zxid.
+ * 2. Adds the packets for leadership transfer (`own-packets.ts`), timeouts in PINGs
+ * (`heartbeat.ts`), and the marker in election notifications.
+ * 3. Adds the text of an uncommitted configuration (`string proposed`) to the end of notifications
  * (`peer/member/pending-config.ts`). Learners report which sessions stayed connected during a
- * leadership transfer. This lets an observer keep its clients even if the observer is connected to
- * a follower.
- * 4. Notifications gain the fields `since` (a zxid) and `id`, which identify the sender's history
- * (`other-histories.ts`). LEADERINFO adds the same `id`. DIFF and TRUNC identify the last
- * transaction that the leader and the learner share (`match-point.ts`).
- * 5. Notifications gain the field `gap`, a zxid before which the sender may lack transactions
- * (`peer/member/candidacy.ts`). The packets DIGEST and DIVERGED are added, and SNAP carries the
- * leader's tree digest (`testimony.ts`).
- * 6. The packets HEADROOM and REFUSALS are added. They report a lack of memory or disk space.
- * 7. The leader logs a transaction when a session moves away from a learner (`move-record.ts`), so
- * the learner may keep its clients through an election. The leader's PINGs report how long ago the
- * leader last heard from the learner.
- * 8. One ACK or COMMIT_RANGE covers all proposals up to its zxid (ADR 42).
+ * leadership transfer, so that even an observer that is connected to a follower keeps its clients.
+ * 4. Adds fields that detect unrelated transaction logs with the same zxids. Notifications carry
+ * the zxid of the first client write (`since`) and the log's `id` (`other-histories.ts`).
+ * LEADERINFO carries the same `id`. DIFF and TRUNC identify the last transaction that the leader
+ * and the learner share (`match-point.ts`).
+ * 5. Adds the packets DIGEST and DIVERGED, and the leader's tree digest in SNAP (`testimony.ts`).
+ * Notifications carry `gap`, a zxid before which the sender may lack transactions
+ * (`peer/member/candidacy.ts`).
+ * 6. Adds the packets HEADROOM and REFUSALS, which report a lack of memory or disk space.
+ * 7. Lets a learner keep its clients connected during an election. For this purpose, the leader
+ * logs a transaction when a session moves away from a learner (`move-record.ts`). The leader's
+ * PINGs report how long ago it last heard from the learner.
+ * 8. Lets one ACK or COMMIT_RANGE cover all proposals up to its zxid (ADR 42).
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';

@@ -1,9 +1,10 @@
 /**
- * Measures how long a learner was paused. The leader extends the session deadlines of that
- * learner's clients by the length of the pause. A learner reports client activity in its replies to
- * PINGs, so late replies mean late activity reports. The leader therefore takes the delay of these
- * replies as the length of the pause. Pauses of the leader itself are not counted
- * (`MemberPace.lostMs`).
+ * Measures, on the leader, how long a learner has been stalled. A stalled learner cannot report the
+ * activity of its clients, so their sessions could expire although the clients are alive. To
+ * prevent this, the leader extends those sessions by the length of the stall.
+ *
+ * The length is measured as the delay of the learner's replies to PINGs, which carry the activity
+ * reports. Time during which the leader itself was stalled is not counted (`MemberPace.lostMs`).
  */
 
 /**

@@ -7,14 +7,15 @@
  *   data of a PING    = int floorMs, int unheardMs    (an Apache leader sends null instead)
  *   data of its reply = list of active sessions, int floorMs
  *
- * - `floorMs` is the shortest timeout that the receiver may apply to the sender. The sender sets it
- * to twice the expected length of the sender's own pauses (`MemberPace.floorMs`).
- * - `unheardMs` is how long ago the leader last heard from the learner (ADR 40). It is sent from
- * protocol version 7 on (`declaration.ts`). A leader that does not opt in also sends it, and sets
- * `floorMs` to -1.
- * - The receiver's own pauses do not count as silence, because packets may be waiting to be read.
- * - Before a server blocks its event loop for a long time, it sends an extra PING. In this PING,
- * `floorMs` is set to syncLimit (ADR 34).
+ * - `floorMs` is the minimum time that the receiver must wait before it declares the sender dead.
+ * The sender sets it to twice the expected length of its own stalls (`MemberPace.floorMs`).
+ * - `unheardMs` is how long ago the leader last heard from the learner (ADR 40). From protocol
+ * version 7 on (`declaration.ts`), a leader always sends this field. If that leader has not opted
+ * in, it sets `floorMs` to -1.
+ * - Time during which the receiver itself was stalled does not count as silence, because packets
+ * may be waiting to be read.
+ * - Before a server blocks its event loop for a long time, it sends an extra PING with `floorMs`
+ * set to syncLimit (ADR 34).
  */
 
 import type { MemberPace } from './member-pace.ts';

@@ -1,8 +1,9 @@
 /**
- * Defines the transaction that the leader logs when a session moves from a learner to another
- * server (ADR 40). It is an ordinary error transaction of that session, with the code SESSIONMOVED
- * and an xid that clients do not use for requests. It changes no data, and Apache ZooKeeper can
- * read it.
+ * Defines the transaction that the leader logs when a client reconnects from a learner to another
+ * server (ADR 40). The transaction tells the learner that its connection for this session is stale.
+ *
+ * It is encoded as an ordinary error transaction, with the code SESSIONMOVED and an xid that
+ * clients never use for requests. It changes no data, and Apache ZooKeeper can read it.
  */
 
 import { ErrorCode, OpCode, Xid } from '@zabra/protocol';

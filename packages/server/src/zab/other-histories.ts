@@ -1,11 +1,12 @@
 /**
- * Tracks which other members have data that clients wrote (ADR 25). The members report this in
- * their election votes.
+ * Prevents servers with empty disks from replacing the ensemble's data with an empty tree (ADR 25).
+ * Each member reports in its election votes whether it has data that clients wrote, and this file
+ * tracks those reports.
  *
- * New servers and servers that lost their disks have no data, but they can form a majority. These
- * servers must not start an empty ensemble while another member has data. However, they might hear
- * from the member with data only after the empty ensemble has started. If no client has written to
- * the new ensemble yet, its servers then abandon it and copy that member's data.
+ * New servers and servers that lost their disks can form a majority. They must not start an empty
+ * ensemble if they know that another member has data. If they find this out only after they have
+ * started, they discard the empty ensemble and copy that member's data, provided that no client has
+ * written to the new ensemble yet.
  */
 
 import { epochOf, ServerState, SID_NONE, ZXID_NONE } from '@zabra/protocol';

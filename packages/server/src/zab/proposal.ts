@@ -1,6 +1,7 @@
 /**
- * Defines a proposal, which is a transaction in flight. `buffer[start, end)` holds the
- * transaction's header, body and digest, and is never modified.
+ * Defines a proposal: a transaction that the leader has sent to its followers for acknowledgement.
+ * The bytes of `buffer` from `start` to `end` (exclusive) hold the transaction's header, body and
+ * digest, and are never modified.
  */
 export interface Proposal {
   readonly zxid: number;

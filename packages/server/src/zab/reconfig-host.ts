@@ -5,10 +5,9 @@
  * configurations. The rules are:
  *
  * - `ZabHost.verifiers` and `ensemble` reflect a change immediately.
- * - A member must never forget a reconfiguration that it has acknowledged, because elections depend
- * on it. `onProposed`, `onNewLeader` and `onEpoch` may deliver a new configuration. The server
- * writes that configuration to disk first. Only then does it call `onStored` or `onSynced`, which
- * send the acknowledgements.
+ * - A member must store a new configuration before it acknowledges it, because elections depend on
+ * it. When `onProposed`, `onNewLeader` or `onEpoch` delivers a configuration, the server therefore
+ * writes it to disk before calling `onStored` or `onSynced`, which send the acknowledgements.
  * - A method returns a string if the new configuration changes this server's role or its leader.
  * The server must then stop leading or following. The string describes the reason.
  */

@@ -1,4 +1,7 @@
-/** Scripted log files for tests with scripted learners. Reads complete when the test says so. */
+/**
+ * Simulates the log files that a leader reads to synchronize a learner. The test decides when each
+ * read completes.
+ */
 
 import { txn } from './script-host.test-kit.ts';
 import type { HistoryStream } from './zab-host.ts';

@@ -1,6 +1,7 @@
 /**
- * Hosts and links for tests that script one side of the protocol. The test reads what a leader or
- * learner sends packet by packet, and controls disk completions and time.
+ * Simulates the server and the connections around a Zab leader or learner in tests. The test plays
+ * the other side of the protocol: it reads the sent packets one by one. It also controls the clock
+ * and decides when disk requests complete.
  */
 
 import assert from 'node:assert/strict';

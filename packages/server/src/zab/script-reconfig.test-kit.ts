@@ -1,6 +1,7 @@
 /**
- * A scripted `ReconfigHost`. A transaction whose text begins with a server line proposes that
- * configuration, and the test decides whether a change ends the role.
+ * Provides a fake `ReconfigHost` for reconfiguration tests. It treats any transaction whose text
+ * begins with "server." as a proposed configuration. The test decides whether a new configuration
+ * makes the server stop leading or following.
  */
 
 import { utf8Decode, zxidToHex } from '@zabra/protocol';

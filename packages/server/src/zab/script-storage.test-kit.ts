@@ -1,4 +1,4 @@
-/** A scripted disk. Requests complete when the test says so. */
+/** Simulates a disk for tests of Zab. The test decides when each request completes. */
 
 import assert from 'node:assert/strict';
 import { zxidToHex } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * Encodes and decodes a server's report of its tree digest, together with the results of its
- * earlier digest comparisons. The report (called a testimony) is sent in DIGEST and SNAP packets.
- * When two digests differ, the leader uses the reports to decide which server has the wrong data
- * (ADR 32).
+ * Encodes and decodes the report that servers exchange to check that their data trees are identical
+ * (ADR 32). The report, called a testimony, contains the sender's tree digest and the results of
+ * its earlier digest comparisons. It is sent in DIGEST and SNAP packets. When two digests differ,
+ * the leader uses the reports to decide which server has the wrong data.
  *
  *   testimony = long digest, int standing, point copied, point agreed, int opinion
  *   point     = zxid, long digest

@@ -7,13 +7,13 @@
  * - Each input is one call, such as `onPacket` or `onSynced`. A role produces output only during
  * these calls.
  * - The host calls `tick` at least every 20 ms, after the other inputs of that event loop turn.
- * - Host methods do not call back into the role. As an exception, `commits`, `onEstablished`,
- * `onServing` and `onLearnerRequest` may call `LeaderBroadcast.propose`, `LeaderBroadcast.sync`,
- * `Learner.forward` and `Learner.revalidate`.
+ * - While a role is calling a host method, the host must not call that role. The exceptions are
+ * `commits`, `onEstablished`, `onServing` and `onLearnerRequest`, which may call
+ * `LeaderBroadcast.propose`, `LeaderBroadcast.sync`, `Learner.forward` and `Learner.revalidate`.
  * - A role ends exactly once: either it closes its connections and calls `ZabHost.leave`, or the
  * host calls `stop`. It then ignores all inputs, so late disk completions are harmless.
- * - After a role ends, the host stops the election, syncs pending writes and brings memory in line
- * with the disk. Only then does it call `FastLeaderElection.start` (quorum-protocol.md 8.3).
+ * - After a role ends, the host stops the election, syncs pending writes and makes the in-memory
+ * state match the disk. Only then does it call `FastLeaderElection.start` (quorum-protocol.md 8.3).
  * - The host calls `FastLeaderElection.onEpochEstablished` in response to `onEstablished` or
  * `onServing`. It publishes snapshots only between that call and the end of the role.
  */

@@ -1,9 +1,10 @@
 /**
- * Defines the interface of the server as a state machine. The real event loop (`io/loop`) or the
- * simulator calls its methods and collects the results from the queues in `ready`. `Peer`
- * implements the interface, and tests use smaller implementations. In each event loop turn
- * (iteration), the methods are called in this order: `onClock`, the input methods, `flushLog`,
- * `endTurn`.
+ * Defines the interface through which the event loop runs a server. The server is a state machine
+ * that does no I/O. The event loop (`io/loop`, or the simulator in tests) passes input to the
+ * server by calling its methods, and reads the server's output from the queues in `ready`.
+ *
+ * Each iteration of the loop calls `onClock`, the input methods, `flushLog` and `endTurn`, in that
+ * order. `Peer` implements the interface, and tests use smaller implementations.
  */
 
 import type { Id } from '@zabra/protocol';

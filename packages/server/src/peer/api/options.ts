@@ -1,4 +1,6 @@
-/** Derives the options of the lower-level modules from `PeerConfig`. */
+/**
+ * Converts the server's configuration (`PeerConfig`) into the options of its lower-level modules.
+ */
 
 import { JUTE_MAXBUFFER_DEFAULT, Prng } from '@zabra/protocol';
 import type { StorageListener, StorageOptions } from '../../log/storage-types.ts';

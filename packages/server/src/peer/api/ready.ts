@@ -1,13 +1,13 @@
 /**
- * Defines the output queues of the server's state machine, which does no I/O itself. The driver
- * (the real event loop in `io/loop`, or the simulator) performs the queued actions once per event
- * loop turn. It then calls `clear`, because the queues are reused.
+ * Defines the queues in which the server requests I/O. The server is a state machine and does no
+ * I/O itself. A driver (the event loop in `io/loop`, or the simulator) performs the queued requests
+ * once per loop iteration, called a turn. The driver then empties the queues with `clear`.
  *
  * In each turn, the driver does the following:
  *
  * 1. It calls `onClock`, the input methods, `flushLog` and `endTurn`.
- * 2. It submits the requests in `disk`, `configs` and `sasl`. It also submits the requests in
- * `disk` directly after `flushLog`.
+ * 2. It submits the requests in `disk`, `configs` and `sasl`. Disk requests are also submitted
+ * earlier, during step 1, as soon as `flushLog` returns.
  * 3. It opens the connections in `dials`, opens or closes the ports in `listens`, and resolves the
  * names in `lookups`.
  * 4. It sends each of `outputs` in one write, and logs `events`.

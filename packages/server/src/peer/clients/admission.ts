@@ -4,8 +4,8 @@
  * stops reading from connections, delays requests or rejects requests. Every queued request passes
  * through this file, so the request counters are also maintained here.
  *
- * The input of one connection uses at most twice `jute.maxbuffer` of memory. About half of that
- * memory is for queued requests, and the rest is for the next request.
+ * Each connection may buffer at most twice `jute.maxbuffer` bytes of input: about half for its
+ * queued requests, and half for the request that is being received.
  */
 
 import { OpCode, RingQueue } from '@zabra/protocol';

@@ -179,7 +179,7 @@ export class Authentication {
 
   #onFailed(connection: ClientConnection, by: string): void {
     this.#server.stats.authFailedCount++;
-    const message = `Authentication failed for ${by} of ${connection.address}`;
+    const message = `Authentication failed for ${by} from client ${connection.address}`;
     this.#server.log('warn', 'ZooKeeperServer', message);
   }
 }

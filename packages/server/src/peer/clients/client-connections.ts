@@ -114,7 +114,7 @@ export class ClientConnections {
         if (connection.state === 'closing') continue;
         if (now - connection.openedMs <= SESSIONLESS_TIMEOUT_MS) continue;
         this.#server.stats.sessionlessConnectionsExpired++;
-        this.#log('info', `Closing ${address}: no session within 10 s`);
+        this.#log('info', `Closing ${address}: it did not establish a session within 10 s`);
         connection.closeNow();
       } else if (idleMs > session.timeoutMs + SESSIONLESS_TIMEOUT_MS) {
         this.#log('info', `Closing ${address}: idle for ${idleMs} ms`);

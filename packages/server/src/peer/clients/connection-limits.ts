@@ -39,7 +39,7 @@ export class ConnectionLimits {
       };
     }
     if (fromHost >= affordable) {
-      const why = 'for the memory that is left (see zabra.memoryLimit)';
+      const why = 'while memory is low (see zabra.memoryLimit)';
       return { isOfHost: true, reason: `Too many connections from ${host} ${why}` };
     }
     if (!isOfHost) return null;

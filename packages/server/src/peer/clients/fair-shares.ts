@@ -2,16 +2,14 @@
  * Decides which client connection is served next, so that a client with expensive requests cannot
  * starve other clients (ADR 34). The algorithm is start-time fair queuing:
  *
- * - Work is measured in bytes. Visiting a znode or an ACL entry counts as a fixed number of bytes.
- * - In one event loop turn, a connection may cause a certain amount of work without waiting. This
- * amount is called a share.
- * - Each connection has a counter of its work (`workMark`). The server compares these counters with
- * a virtual clock, which advances by at most one share per turn.
- * - If a connection's counter is at most one share ahead of the clock, the connection is served
- * immediately.
- * - Connections that are further ahead wait until the end of a turn, and are then served lowest
- * counter first. Each turn has a work budget that limits how many are served. At least one waiting
- * connection is served in every turn.
+ * - The work that a request causes is measured in bytes. Visiting a znode or an ACL entry counts as
+ * a fixed number of bytes.
+ * - A share is the amount of work that one connection may cause in one event loop iteration.
+ * - Each connection has a counter of its total work (`workMark`). A server-wide counter, the
+ * virtual clock, grows by at most one share per iteration.
+ * - A connection is served immediately if its counter exceeds the clock by at most one share.
+ * - All other connections wait until the end of the iteration. The server then serves them, lowest
+ * counter first, until the iteration's work budget is spent. It always serves at least one.
  */
 
 /** Work that one connection may cause in a turn without waiting; about a millisecond. */

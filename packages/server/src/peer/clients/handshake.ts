@@ -237,7 +237,7 @@ export class Handshake implements SessionOpener {
     }
     if (this.#requests.order?.isReadOnly === true) {
       // Apache replies with an error header, which no client accepts as a ConnectResponse.
-      const why = 'in read-only mode new sessions are local, and localSessionsEnabled is false';
+      const why = 'creating a session in read-only mode requires localSessionsEnabled=true';
       this.#log('info', `Closing ${connection.address}: ${why}`);
       connection.closeNow();
       return;

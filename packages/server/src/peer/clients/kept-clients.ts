@@ -3,20 +3,19 @@
  * contrast, closes them.
  *
  * The server reads nothing from its clients until the new leader is established. It then resubmits
- * the requests that did not become transactions under the old leader. The new leader does not know
- * which sessions have moved between servers, so this server closes a connection if its session may
- * have moved.
+ * the requests that did not become transactions under the old leader. If a client may have
+ * reconnected to another server in the meantime, this server closes the client's old connection.
+ * The new leader could not detect that the old connection is stale.
  *
- * After a planned transfer, all transactions of the old leader are committed. After a leader fails,
- * the server must apply uncommitted transactions, which the new leader may discard. The resulting
- * replies and watch events stay in the output buffers until the new leader has committed these
- * transactions.
+ * If the old leader failed, this server may have to apply transactions that were never committed.
+ * The new leader may discard them, so the server holds back their replies and watch events until
+ * the new leader has committed them. A planned leadership transfer leaves no such transactions.
  *
  * - `begin` pauses the connections. If a transfer is cancelled, `goOn` resumes them.
  * - `keep` and `keepThroughElection` leave the connections open and paused when this server stops
  * leading or following.
  * - `serve` resumes the connections under the new leader.
- * - `dissolve` discards the kept state when the connections have to be closed after all.
+ * - `dissolve` discards the saved state if the connections cannot be kept open.
  */
 
 import { epochOf, OpCode } from '@zabra/protocol';

@@ -5,10 +5,10 @@
  *
  * - The client is not reading the server's output fast enough (`isChoked`). The client's queued
  * requests wait too.
- * - The connection has more pending watch events than the server sends in this event loop turn.
- * Replies must wait until those events have been sent. The events are spread over several turns,
- * because sending to many clients at once would block the server.
- * - The connection has used up its share of the server's time in this turn (`fair-shares.ts`).
+ * - Watch events for the client are still waiting to be sent, and replies must not overtake them.
+ * The server spreads a large number of events over several event loop iterations, so that it stays
+ * responsive.
+ * - The connection has used up its share of the server's time in this iteration (`fair-shares.ts`).
  * - The leader is changing (`isHeld`).
  * - Too many requests are in progress (`admission.ts`).
  */
@@ -122,7 +122,7 @@ export class Reading {
   boundUrgentReads(connection: ClientConnection): void {
     this.boundOutput(connection, this.#server.headroom.memory.bufferBytesMax);
     if (connection.destroy || !this.#shares.isIntolerable(connection)) return;
-    const why = 'the reads between its pipelined writes take too long';
+    const why = 'it pipelines slow reads between its writes, which delays other clients';
     const remedy = 'The client should wait for the read replies before it writes again';
     this.#server.log('warn', 'NIOServerCnxn', `Closing ${connection.address}: ${why}. ${remedy}`);
     connection.closeNow();
@@ -137,8 +137,8 @@ export class Reading {
   onUrgentReply(connection: ClientConnection, bytes: number, code: number): void {
     this.#urgentBytes += bytes;
     if (code !== ErrorCode.OPERATIONTIMEOUT) return;
-    const why = 'the replies to reads between pipelined writes exceed what memory allows';
-    const message = `Refusing a read of ${connection.address}: ${why} (see zabra.memoryLimit)`;
+    const why = 'it pipelines reads between writes, and there is no memory for the replies';
+    const message = `Refusing a read from ${connection.address}: ${why} (see zabra.memoryLimit)`;
     this.#server.state.database.onLimit?.('pipeline', connection.remoteHost, message);
   }
 
@@ -185,8 +185,8 @@ export class Reading {
       this.#server.log(
         'warn',
         'NIOServerCnxn',
-        `Closing ${connection.address}: ${waitingBytes} bytes of output are waiting ` +
-          `for it, and the limit is ${bytesMax}. The client reads too slowly or ` +
+        `Closing ${connection.address}: its unsent output (${waitingBytes} bytes) ` +
+          `exceeds the limit of ${bytesMax} bytes. The client reads too slowly or ` +
           `requested too large a reply. To allow more, raise zabra.${setting}`,
       );
       connection.closeNow();

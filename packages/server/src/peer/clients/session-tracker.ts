@@ -8,8 +8,8 @@
  * current bucket expires.
  *
  * Invariant: a session expires between `timeout` and `timeout + tick` after the client's last
- * activity. A paused server cannot hear its clients, so the length of such pauses is added to the
- * deadline. This extension is at most three times the timeout.
+ * activity. If the server itself was stalled and could not receive that activity, it extends the
+ * deadline by the length of the stall, up to three times the timeout.
  */
 
 import { ErrorCode } from '@zabra/protocol';

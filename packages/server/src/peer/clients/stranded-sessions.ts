@@ -1,11 +1,11 @@
 /**
- * Decides when a standalone server expires the session of a client that is ahead of the server. A
- * client is ahead if it has seen a zxid later than the server's last zxid. This happens when the
- * server's data was lost. In an ensemble, such a client is disconnected and tries another server.
- * With a standalone server, the client would retry forever. The rules are:
+ * Decides when a standalone server expires the session of a client that has seen a newer zxid than
+ * the server has. This happens when the server has lost data. The server refuses such a client,
+ * which in an ensemble would then try another server. A standalone server's client has no other
+ * server, and would retry forever if its session did not expire. The rules are:
  *
- * - Only standalone servers use epoch 0. If the client's last zxid is in that epoch, the session
- * expires immediately.
+ * - If the client's last zxid is in epoch 0, which only standalone servers use, the session expires
+ * immediately.
  * - If the zxid is in a later epoch, the session expires after the client has retried for its whole
  * session timeout. This delay protects the clients of an ensemble when one member is started
  * standalone by mistake.

@@ -1,8 +1,8 @@
 /**
- * Holds the connections whose ConnectRequest arrived just after this server stopped leading or
- * following. The server usually leads or follows again soon. A disconnected client would pause
- * before it reconnects, so a short wait is better for the client. Zabra closes the connection only
- * after a timeout, whereas Apache ZooKeeper closes it immediately.
+ * Keeps new client connections waiting while this server is briefly without a leader. Apache
+ * ZooKeeper closes such connections immediately, and the client then backs off before it
+ * reconnects. An election usually ends sooner than that backoff, so Zabra delays its answer to the
+ * ConnectRequest instead. It closes the connection only after a timeout.
  */
 
 import { type ConnectRequest, copyBytes } from '@zabra/protocol';

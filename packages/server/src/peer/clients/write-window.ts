@@ -1,7 +1,7 @@
 /**
- * Limits the number of write requests in flight (ADR 34). Without a limit, clients that pipeline
- * many writes would delay clients that send one write at a time. The limit applies only while a
- * non-pipelining client is writing. Only pipelining connections have to wait.
+ * Limits the number of write requests in flight (ADR 34). Without a limit, bulk writers (clients
+ * that pipeline many writes) would delay clients that send one write at a time. The limit delays
+ * only bulk writers, and only while other clients are also writing.
  *
  * The limit is the number of writes that this server commits in a few round trips. A limit of this
  * size keeps the disks and the network busy without building a long queue. TCP's BBR algorithm uses

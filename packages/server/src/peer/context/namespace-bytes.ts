@@ -1,8 +1,8 @@
 /**
  * Counts the bytes read or written under each top-level znode, for ZooKeeper's per-namespace
- * metrics. Consecutive requests often have the same top-level znode. The znode's name is therefore
- * compared as raw bytes, and decoded only when it changes. As in ZooKeeper, only successful
- * requests count, so requests for missing paths cannot create new metrics.
+ * metrics. For speed, the name of the top-level znode is decoded only if its bytes differ from
+ * those in the previous request. As in ZooKeeper, only successful requests count, so requests for
+ * missing paths cannot create new metrics.
  */
 
 import { copyBytes, OpCode, printable, TXN_HEADER_BYTES, utf8Decode } from '@zabra/protocol';

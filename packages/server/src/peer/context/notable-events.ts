@@ -1,7 +1,7 @@
 /**
- * Keeps the most recent log messages about elections, repairs and scarce resources, for the
- * four-letter word `evnt` and the console's timeline. `evnt` requires no authentication, so a
- * message that contains a path is cut off where the path begins.
+ * Keeps the most recent log messages about elections, data repairs and low memory or disk space.
+ * The four-letter word `evnt` and the web console show these messages. Anyone can run `evnt`
+ * without authenticating, so each message is truncated before the first path that it contains.
  */
 
 import { printable } from '@zabra/protocol';

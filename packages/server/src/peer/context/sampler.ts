@@ -1,13 +1,14 @@
 /**
- * Picks random samples from a stream of events, and gives each sample a weight. The sum of the
- * weights is an unbiased estimate of the number of events. The number of samples grows only
- * logarithmically with the length of the stream.
+ * Samples a stream of events, such as client requests, so that statistics need not record every
+ * event. Each sample has a weight, and the sum of the weights is an unbiased estimate of the number
+ * of events. The number of samples grows only logarithmically with the length of the stream.
  *
- * Each event has a size (`units`), and occupies that many positions in the stream. The sampler
- * divides the stream into blocks, and samples the event at one random position in each block. A
- * large event occupies more positions, so it is sampled more often. The position is random, so a
- * periodic workload cannot escape sampling. The block size starts at one unit, so the first events
- * are all sampled. The block size doubles after every SAMPLES_PER_SIZE samples.
+ * The stream is divided into blocks, and one sample is taken at a random position in each block. An
+ * event occupies as many positions as its size (`units`), so large events are sampled more often.
+ * Random positions prevent a bias when the workload is periodic.
+ *
+ * The first blocks have size 1, so the first events are all sampled. The block size doubles after
+ * every SAMPLES_PER_SIZE samples.
  */
 
 import { Prng } from '@zabra/protocol';

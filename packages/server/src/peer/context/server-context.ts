@@ -285,7 +285,7 @@ export class ServerContext {
   #tellDamage(): void {
     const { damage } = this.disk;
     if (damage === null) return;
-    const next = 'It does not serve or lead until a leader has replaced its history';
+    const next = 'This server will not serve clients or lead until it gets a copy from a leader';
     this.log('error', 'Storage', `This server's data is damaged. ${damage.reason}. ${next}`);
   }
 

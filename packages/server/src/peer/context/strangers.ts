@@ -46,6 +46,6 @@ function remedyOf(kind: ListenKind, spoken: Spoken): string {
   if (spoken === 'HTTP') return 'Probes and metrics must use zabra.healthPort';
   if (kind === 'secureClient') return 'Clients without TLS must use clientPort';
   if (kind !== 'client')
-    return 'Use the same sslQuorum on all servers. Set portUnification while you change sslQuorum';
+    return 'Use the same sslQuorum value on all servers, or enable portUnification to allow a mix';
   return 'TLS clients must use secureClientPort, unless client.portUnification=true';
 }

@@ -1,7 +1,7 @@
 /**
  * Computes how much this server may still write to disk (ADR 33). The process exits if it cannot
  * write to the transaction log. The server therefore keeps a reserve of free space, plus space for
- * snapshots. The less of the reserve is left, the more kinds of write request the server refuses.
+ * snapshots. As this reserve shrinks, the server refuses more and more kinds of write requests.
  */
 
 import { Demand } from '../../ops/demand.ts';
@@ -161,7 +161,7 @@ export class DiskHeadroom extends ResourceHeadroom {
     const needed = bytes + spareBytes[spaces.isShared ? purpose : 'repair'];
     const free = this.#snapFreeBytes(spaces);
     if (free >= needed) return null;
-    return `it needs ${mibText(needed)} in dataDir, and ${mibText(Math.max(free, 0))} are free`;
+    return `it needs ${mibText(needed)} in dataDir, but ${mibText(Math.max(free, 0))} are free`;
   }
 
   protected describe(): string {
@@ -173,11 +173,11 @@ export class DiskHeadroom extends ResourceHeadroom {
     const places = isShared
       ? [free(snap, 'dataDir')]
       : [free(snap, 'dataDir'), free(log, 'dataLogDir')];
-    const kept = `${mibText(reserveOf(log))} plus ${mibText(this.#keptBytes)} for snapshots`;
-    const forLog = isShared ? '' : ', and space to log deletes';
+    const kept = `${mibText(reserveOf(log))} as margin, ${mibText(this.#keptBytes)} for snapshots`;
+    const forLog = isShared ? '' : ', and log space for deleting znodes';
     const purge = this.#purge === null ? 'set autopurge.purgeInterval and ' : '';
     const remedy = `Enlarge the disk, or ${purge}delete znodes`;
-    return `${places.join(', ')}, and the server reserves ${kept}${forLog}. ${remedy}`;
+    return `${places.join(', ')}. The server reserves ${kept}${forLog}. ${remedy}`;
   }
 
   /** What ending the refusal takes of the log's disk: deletes, or a series while it still fits. */

@@ -2,9 +2,9 @@
  * Rate-limits clients whose write requests keep failing (ADR 33). The limit applies only while the
  * disk is so full that the server is using its reserve of free space.
  *
- * A failed request still goes into the transaction log, even if it is a delete. For a failed multi,
- * the log stores an error for each operation. Without the limit, clients could therefore fill the
- * disk by retrying failed requests.
+ * Every failed write, even a failed delete, adds an error record to the transaction log. A failed
+ * multi adds one error for each of its operations. Without the limit, clients could therefore fill
+ * the disk by retrying failed requests.
  */
 
 import { SMALL_BYTES_MAX } from '../../ops/demand.ts';

@@ -1,5 +1,6 @@
 /**
- * A standalone server whose free memory and disk space are set by the test, and request builders.
+ * Provides a standalone server for tests of low memory and disk space. The test sets how much of
+ * each is free. The file also has helpers that build requests.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,11 @@
 /**
- * HeadroomReport: decides when a follower reports its headroom (remaining memory and disk capacity)
- * to the leader. A new report is sent when the kinds of write that the follower refuses have
- * changed, or when its headroom differs significantly from the leader's estimate.
+ * Decides when a follower reports its free memory and disk capacity (headroom) to the leader. The
+ * leader uses these reports to refuse writes that the followers could not store. A follower sends a
+ * new report in two cases:
+ *
+ * - There is a change in which kinds of writes it can store.
+ * - Its free capacity differs significantly from what the leader would estimate from the last
+ * report.
  */
 
 import type { Headroom } from './headroom.ts';

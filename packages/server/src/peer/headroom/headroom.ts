@@ -3,9 +3,9 @@
  * 33). No other file makes this decision. Each member measures its own headroom (remaining
  * capacity), and the leader decides for the ensemble.
  *
- * A member measures its headroom at regular intervals. It also keeps a running estimate of the
- * bytes that transactions add, called the cost. If the cost since the last measurement reaches a
- * certain fraction of the headroom, the member measures again without waiting for the interval.
+ * A member measures its headroom at regular intervals. Between measurements, it estimates how many
+ * bytes new transactions have added (their cost). If they have used up a significant part of the
+ * headroom, the member measures again early.
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';
@@ -156,9 +156,9 @@ export class Headroom {
     this.#costMax = costMax;
     if ((refusals & Demand.BULKY) === 0) this.#failingWrites.largeBytes = 0;
     if (wasRefusing === (refusals !== 0)) return;
-    const refusing = `Refusing writes that grow the data: ${who}. They fail with OPERATIONTIMEOUT`;
+    const refusing = `Refusing writes that grow the data: ${who}. Clients get OPERATIONTIMEOUT`;
     if (wasRefusing) this.#log('info', 'Headroom', 'Accepting all writes again');
-    else this.#log('error', 'Headroom', `${refusing}. Reads, deletes and sessions continue`);
+    else this.#log('error', 'Headroom', `${refusing}. Reads, deletes and sessions still work`);
   }
 
   /**
@@ -226,8 +226,8 @@ export class Headroom {
     if (this.memory.allocate(bytes)) return true;
     if (this.#nowMs < this.#listLogAtMs) return false;
     this.#listLogAtMs = this.#nowMs + REFUSAL_LOG_MS;
-    const why = `its ${mibText(bytes)} do not fit into memory now`;
-    const remedy = 'If a retry fails too, raise the limit (see zabra.memoryLimit)';
+    const why = `there is not enough free memory for its reply (${mibText(bytes)})`;
+    const remedy = 'If a retry fails too, raise the memory limit (see zabra.memoryLimit)';
     this.#log(
       'error',
       'Headroom',
@@ -259,7 +259,7 @@ export class Headroom {
     const wasOver = this.#isOverBudget;
     this.#isOverBudget = budget > 0 && usedBytes > (wasOver ? budget - budget / 64 : budget);
     if (wasOver || !this.#isOverBudget) return;
-    const over = `more than the budget of ${mibText(budget)} (-Xmx, zabra.memory)`;
-    this.#log('warn', 'Headroom', `Data and watches use ${over}. This is only a warning`);
+    const over = `more than the ${mibText(budget)} set by -Xmx or zabra.memory`;
+    this.#log('warn', 'Headroom', `Data and watches use ${over}. This limit is not enforced`);
   }
 }

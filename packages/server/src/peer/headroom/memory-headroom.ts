@@ -165,14 +165,14 @@ export class MemoryHeadroom extends ResourceHeadroom {
   protected describe(): string {
     if (this.#aclRatio * this.capacityBytes > this.usedBytes) {
       const acls = `distinct ACLs use ${Math.round(this.#aclRatio * 100)}% of their heap budget`;
-      return `${acls}. Let znodes share ACLs, or raise --max-old-space-size in NODE_OPTIONS`;
+      return `${acls}. Use fewer different ACLs, or raise --max-old-space-size in NODE_OPTIONS`;
     }
     const { limitBytes, source, residentBytes } = this.#sample as MemorySample;
     const data = `data uses ${mibText(this.usedBytes - this.watchBytes)}`;
     const watches = `watches use ${mibText(this.watchBytes)}`;
-    const used = `${data} and ${watches} of ${mibText(this.capacityBytes)}`;
+    const used = `${data} and ${watches}, out of ${mibText(this.capacityBytes)} available`;
     const resident = mibText(residentBytes);
-    const limit = `and the process uses ${resident} of ${mibText(limitBytes)} (${source})`;
-    return `${used}, ${limit}. Delete znodes, stop clients with many watches, or raise the limit`;
+    const limit = `The process uses ${resident} of its ${mibText(limitBytes)} limit (${source})`;
+    return `${used}. ${limit}. Delete znodes, stop clients with many watches, or raise the limit`;
   }
 }

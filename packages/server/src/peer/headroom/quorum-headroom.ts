@@ -1,8 +1,8 @@
 /**
- * Decides which classes of write requests (see `Demand`) the ensemble refuses for lack of memory or
- * disk space (ADR 33). This code runs on the leader. A class is accepted only if both the leader
- * and a quorum of members have the capacity for it. Some members, such as Apache servers, do not
- * report their capacity. The leader assumes that these members have enough.
+ * Decides, on the leader, which kinds of write requests the ensemble refuses for lack of memory or
+ * disk space (ADR 33). `Demand` lists the kinds. A write is accepted only if both the leader and a
+ * quorum of members have room for it. Some members, such as Apache servers, do not report their
+ * capacity. The leader assumes that these members have enough.
  */
 
 import { Demand } from '../../ops/demand.ts';

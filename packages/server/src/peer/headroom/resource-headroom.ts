@@ -1,7 +1,7 @@
 /**
- * Provides the base class for tracking scarce memory and disk space (ADR 33). It holds the headroom
- * (remaining capacity), maps the headroom to a severity level (with hysteresis), and logs each
- * change of level.
+ * Provides the base class that the memory monitor and the disk space monitor share (ADR 33). From
+ * the remaining capacity (headroom), it classifies the resource as ample, low or full, and logs
+ * each change. The thresholds have hysteresis, so that the level does not flap.
  */
 
 import type { LogLevel } from '../api/ready.ts';

@@ -2,10 +2,9 @@
  * Remembers the global sessions that were closed during this leader's term, so that the leader can
  * reject their delayed requests.
  *
- * When local sessions are enabled, the leader accepts requests from unknown sessions. It assumes
- * that an unknown session is a local session on a learner. However, a closed session is also
- * unknown. Without this record, the leader would therefore accept a delayed request from a closed
- * session. ZooKeeper's `LeaderSessionTracker` does accept such requests.
+ * When local sessions are enabled, the leader accepts requests from sessions that it does not know,
+ * because they may be local sessions on a learner. Without this record, the leader would mistake a
+ * closed session for a local one, as ZooKeeper's `LeaderSessionTracker` does.
  *
  * Only the latest 100,000 sessions are kept. A delayed request arrives long before that many other
  * sessions have closed.

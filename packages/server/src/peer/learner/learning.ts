@@ -1,6 +1,7 @@
 /**
- * Learning: connects the follower or observer role to the rest of the server. It applies the
- * leader's commits, adopts the leader's history by TRUNC or SNAP, and forwards client writes.
+ * Connects the Zab follower or observer (`zab/learner`) to the rest of the server. This class
+ * applies the transactions that the leader commits, and forwards client writes to the leader.
+ * During synchronization, it truncates the log (TRUNC) or installs the leader's snapshot (SNAP).
  */
 
 import {
@@ -159,7 +160,7 @@ export class Learning extends RoleHost implements LearnerHost {
   }
 
   truncate(zxid: number): void {
-    this.closeKept('the local history is being truncated');
+    this.closeKept('the transaction log is being truncated');
     this.log(
       'info',
       'Learner',
@@ -184,12 +185,12 @@ export class Learning extends RoleHost implements LearnerHost {
     this.server.reload(() => {
       this.isMemoryUnbacked = false;
       if (this.server.disk.damage === null) this.#truncationEnd = 'done';
-      else this.leave('the local history is damaged');
+      else this.leave("this server's data is damaged");
     });
   }
 
   receiveSnapshot(link: PacketLink, zxid: number): void {
-    this.closeKept('the leader sends a snapshot');
+    this.closeKept('the leader is sending a snapshot');
     this.log('info', 'Learner', `Getting a snapshot from leader 0x${zxidToHex(zxid)}`);
     this.server.headroom.measure();
     this.#intake = new SnapshotIntake(this.server.state.beginLoad(), zxid);
@@ -279,8 +280,8 @@ export class Learning extends RoleHost implements LearnerHost {
     this.log(
       'error',
       'Learner',
-      `The leader's history, at zxid 0x${zxidToHex(zxid)}, differs from ours, which ends at ` +
-        `0x${zxidToHex(lastLoggedZxid)} and contains client writes. Replacing the local history; ` +
+      `The leader's data (last zxid 0x${zxidToHex(zxid)}) differs from ours (last zxid ` +
+        `0x${zxidToHex(lastLoggedZxid)}). Replacing the local data, which has client writes; ` +
         `its files are kept as "${name}". To inspect them: zabra recover --kept DIRECTORY zoo.cfg`,
     );
   }

@@ -2,9 +2,9 @@
  * Tracks which observer each client session is connected to (quorum-protocol.md 11.3). This code
  * runs on a follower that serves observers.
  *
- * The leader believes that all sessions on these observers are connected to the follower. It cannot
- * tell when a client moves between the follower and its observers. The follower must therefore
- * handle such a move itself, in two ways:
+ * The leader does not see these observers, and attributes all their sessions to the follower. It
+ * therefore does not notice when a client reconnects from one observer to another, or between an
+ * observer and the follower. The follower handles such a move itself, in two ways:
  *
  * - The follower blocks delayed requests from the client's previous observer. Apache ZooKeeper does
  * not block them.

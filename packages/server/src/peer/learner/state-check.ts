@@ -1,7 +1,7 @@
 /**
- * StateCheck: compares a learner's tree with the leader's tree (ADR 32). It handles the leader's
- * DIGEST packet, requests a snapshot if the local tree may be wrong, and decides whether a received
- * snapshot may replace the local state.
+ * Detects whether a learner's data tree differs from the leader's, by comparing their digests (ADR
+ * 32). If the learner's tree may be wrong, this class requests a snapshot from the leader. It then
+ * decides whether that snapshot may replace the learner's data.
  */
 
 import { epochOf, int64Hex, zxidToHex } from '@zabra/protocol';
@@ -50,7 +50,7 @@ export class StateCheck implements LearnerStateCheck {
     this.#server.log(
       'error',
       'Learner',
-      `${message}. Not serving until the diverged member is identified`,
+      `${message}. Not serving clients until it is known which server has the correct data`,
     );
     return Opinion.DIFFERS;
   }
@@ -92,7 +92,7 @@ export class StateCheck implements LearnerStateCheck {
     if (intake.load.hasChangeBetween(gap.afterZxid, gap.beforeZxid)) return null;
     agreement.gap = null;
     agreement.clearedGapZxid = gap.beforeZxid;
-    return 'its snapshot contains none of the suspected missing writes, so the local data is kept';
+    return "the leader's snapshot shows no writes that this server lacks, so it is not installed";
   }
 
   /** What to do with the old files of a continued history: keep them if either side is in doubt. */
@@ -132,8 +132,8 @@ export class StateCheck implements LearnerStateCheck {
     if (!isMismatching) return;
     const since = `Digests are not matching since zxid 0x${zxidToHex(mismatchingSinceZxid)}`;
     const next = this.isDisputable
-      ? 'Comparing with the other members'
-      : 'This leader cannot identify the diverged member. Compare the members with "zabra status"';
+      ? 'Comparing the local data with that of the other members'
+      : 'The leader cannot tell which member has wrong data. Compare them with "zabra status"';
     this.#server.log('error', 'DataTree', `${since}. ${next}`);
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Decides whether this server may become the leader. A server must not lead if its data is damaged
- * or may be incomplete (ADR 31 and 32). Such a server still votes. However, it supports a candidate
- * only if the candidate has every transaction that this server might have acknowledged.
+ * or may be incomplete (ADR 31 and 32). Such a server still votes, but only for a candidate that
+ * has every transaction that this server may have acknowledged.
  */
 
 import { COUNTER_MAX, makeZxid, zxidToHex } from '@zabra/protocol';

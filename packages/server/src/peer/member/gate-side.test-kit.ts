@@ -1,4 +1,7 @@
-/** One server's peer connections, up to its `LinkAuthenticator`. Tests connect two of these. */
+/**
+ * Provides a minimal server for testing authentication between servers. It consists only of the
+ * connection handling and a `LinkAuthenticator`. Tests connect two instances to each other.
+ */
 
 import { createHash } from 'node:crypto';
 import {

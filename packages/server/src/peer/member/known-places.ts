@@ -1,9 +1,10 @@
 /**
- * Records the election addresses of each member, to recognize a foreign server: one that belongs to
- * another ensemble and connects by mistake. A vote carries the sender's configuration, and the
- * receiver may adopt that configuration. A foreign vote could thus move this server into the wrong
- * ensemble. The server ID is not enough to recognize a foreign server, because most ensembles
- * number their servers from 1.
+ * Detects a server from another ensemble that connects to this server's election port by mistake.
+ * Votes carry the sender's configuration, which the receiver may adopt, so a vote from such a
+ * server could move this server into the wrong ensemble.
+ *
+ * Server IDs cannot tell ensembles apart, because most ensembles number their servers from 1. This
+ * file therefore records the election addresses of each member, and compares addresses instead.
  *
  * Addresses from earlier configurations are kept. A member that missed a reconfiguration still uses
  * and announces its old addresses.

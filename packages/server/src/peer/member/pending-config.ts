@@ -4,14 +4,15 @@
  * Members that never received that configuration would ignore the candidate forever. Votes
  * therefore carry the uncommitted (pending) configuration:
  *
- * - A member with the pending configuration in its log attaches it to its votes, as long as it can
- *   reach a quorum of that configuration.
- * - A member that receives such a vote, and whose log is older than the sender's, borrows the
- *   pending configuration for this election. The member drops the borrowed configuration once no
- *   other member's vote carries it.
- * - A member never leads under a borrowed configuration, and never passes it on.
- * - A borrowed configuration may add an unreachable server. If a member fails to join the elected
- *   leader, it therefore does not borrow the same configuration in the next election.
+ * - A member that has the pending configuration in its log attaches it to its votes, provided that
+ * the member can reach a quorum of that configuration.
+ * - A receiver whose log is older than the sender's uses the attached configuration temporarily
+ * ("borrows" it) for this election. It stops doing so when the votes of other members no longer
+ * carry that configuration.
+ * - A member never becomes leader with a borrowed configuration, and never attaches one to its
+ * votes.
+ * - If a member cannot join the elected leader, it does not borrow the same configuration in the
+ * next election, because that configuration may have added an unreachable server.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';

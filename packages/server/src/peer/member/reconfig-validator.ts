@@ -177,7 +177,7 @@ function forbiddenOf(members: readonly Member[], context: ReconfigContext): stri
   const invalid = members.find(hasInvalidHost);
   if (invalid !== undefined) {
     const fault = `control characters or more than ${HOST_LENGTH_MAX} characters`;
-    return `a host of server ${invalid.sid} has ${fault}`;
+    return `a host name of server ${invalid.sid} has ${fault}`;
   }
   const { committed } = context.membership;
   const secure = members.find(({ secureClient }) => secureClient !== null);
@@ -185,7 +185,7 @@ function forbiddenOf(members: readonly Member[], context: ReconfigContext): stri
     secure !== undefined &&
     !committed.members.some(({ secureClient }) => secureClient !== null)
   ) {
-    const reason = 'ZooKeeper before 3.10 cannot read; set secureClientPort in its zoo.cfg';
+    const reason = 'ZooKeeper before 3.10 cannot read. Set secureClientPort in its zoo.cfg instead';
     return `server ${secure.sid} has a TLS client address, which ${reason}`;
   }
   if (context.multiAddressEnabled) return null;

@@ -1,10 +1,11 @@
 /**
- * Chooses the configuration version that a learner reports to its leader. A leader with
- * reconfiguration disabled has version 0, and refuses any learner that reports a higher version. A
- * learner has a higher version if it once ran with reconfiguration enabled, for example before a
- * rollback to Bitnami's Helm chart. To be accepted, the learner reports version 0 if the leader's
- * last vote showed version 0. It does so only if both configurations have the same members, roles,
- * groups and weights.
+ * Lets a learner join a leader that runs with dynamic reconfiguration disabled. Such a leader has
+ * configuration version 0, and refuses learners that report a higher version. A learner has a
+ * higher version if it once ran with reconfiguration enabled, for example before a rollback to
+ * Bitnami's Helm chart.
+ *
+ * The learner therefore reports version 0 if the configuration in the leader's last vote has
+ * version 0 and is equivalent to its own: the same members, roles, groups and weights.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';

@@ -27,7 +27,7 @@ export class IntegrityView {
   get divergence(): string | null {
     const { isMismatching, mismatchingSinceZxid, isDisputed } = this.#server.state.agreement;
     if (isDisputed)
-      return "Its digest differs from another member's, and it is not known which is correct";
+      return "This server's digest differs from another member's, and either may be wrong";
     if (!isMismatching) return null;
     return `Digests have not matched since zxid 0x${zxidToHex(mismatchingSinceZxid)}`;
   }

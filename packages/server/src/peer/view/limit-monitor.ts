@@ -1,9 +1,10 @@
 /**
  * Tracks how close the data is to its limits, such as quotas and the maximum of sequence counters.
- * The results appear in the server log and the metrics. The leader logs a warning when a write
- * request reaches a limit. In addition, every server periodically checks sequence counters and the
- * sizes of child lists. A server thus warns about counters and child lists even after a restart, or
- * when the leader is an Apache server.
+ * The results appear in the server log and the metrics.
+ *
+ * The leader logs a warning when a write request reaches a limit. In addition, every server
+ * periodically checks its own tree for high sequence counters and large child lists. These periodic
+ * checks also work after a restart, and when the leader runs Apache ZooKeeper.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

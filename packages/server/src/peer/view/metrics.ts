@@ -1,7 +1,7 @@
 /**
- * Defines the main metric table. Together with the `*-metrics` files, it is the single source of
- * `mntr` and `/metrics`. Names and meanings are ZooKeeper 3.9's (operations.md 3.4), except for
- * those that begin with `zabra_`. Values are read from `PeerView` on demand.
+ * Defines the main metric table. Both `mntr` and `/metrics` are generated from this table and the
+ * tables in the `*-metrics.ts` files. Names and meanings are ZooKeeper 3.9's (operations.md 3.4),
+ * except for those that begin with `zabra_`. Values are read from `PeerView` on demand.
  */
 
 import { HEADROOM_METRICS } from './headroom-metrics.ts';

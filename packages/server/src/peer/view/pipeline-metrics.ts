@@ -1,9 +1,8 @@
 /**
- * Defines Zabra's equivalents of the metrics of ZooKeeper's request processor pipeline. Zabra has
- * no such pipeline: one thread handles a request from receipt to reply. The request waits only for
- * the disk and for the other members. Each metric measures the part of this handling that
- * corresponds to ZooKeeper's pipeline stage. Metrics without a counterpart in Zabra are always 0,
- * and their help text says so.
+ * Provides the metrics that ZooKeeper reports for its pipeline of request processors. Zabra has no
+ * such pipeline: one thread handles a request from receipt to reply, and waits only for the disk
+ * and the other members. Each metric therefore measures the closest equivalent step in Zabra. If
+ * there is no equivalent, the metric is always 0, and its help text says so.
  */
 
 import { EventType } from '@zabra/protocol';
@@ -24,7 +23,7 @@ import {
 } from './metric-spec.ts';
 
 const NOTHING = atOnce(0);
-const NO_QUEUE = 'Always 0, as packets are not queued; sampled for each packet sent to a learner';
+const NO_QUEUE = 'Always 0, as packets to learners are not queued; one sample per packet sent';
 
 function packetsAtOnce({ packetsToLearners }: MetricView): SummarySet {
   return new Map([...packetsToLearners].map(([sid, count]) => [sid, atOnce(count)]));

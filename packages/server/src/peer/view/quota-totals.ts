@@ -1,7 +1,8 @@
 /**
  * Sums the limits and usage of the quotas under each top-level znode, for the metrics. As in Apache
- * ZooKeeper, a quota's hard limit takes precedence over its soft limit, and a quota without a limit
- * adds -1 to the sum. At most 10,000 quotas are counted.
+ * ZooKeeper, the sum uses a quota's hard limit if there is one, and otherwise its soft limit. An
+ * unset limit has the value -1, and that value is added to the sum too. At most 10,000 quotas are
+ * counted.
  */
 
 import { printable } from '@zabra/protocol';

@@ -1,5 +1,6 @@
 /**
- * A view for four-letter words with values set by the test, and recorded output of real servers.
+ * Provides test data for the four-letter words: a fake server state whose values the test sets, and
+ * responses recorded from real servers.
  */
 
 import { readFileSync } from 'node:fs';

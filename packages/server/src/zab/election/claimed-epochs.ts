@@ -1,8 +1,8 @@
 /**
  * Records the epoch that each server reported when it last voted for itself (quorum-protocol.md
- * 3.1). Once a leader has a quorum, no member of its ensemble can have data from a later epoch than
- * the leader. A later epoch therefore tells the leader that the reporting server, or its disk,
- * comes from another ensemble.
+ * 3.1). The leader uses these epochs to detect a server, or a disk, that comes from another
+ * ensemble. Once a leader has a quorum, no member of its own ensemble can have data from a later
+ * epoch than the leader's. A server that reports a later epoch must therefore have foreign data.
  */
 
 import { ServerState } from '@zabra/protocol';

@@ -1,4 +1,7 @@
-/** A fixture for an election mesh with scripted links. */
+/**
+ * Provides a test fixture for `ElectionMesh`, which manages the election connections between
+ * servers. The test controls the remote end of each connection.
+ */
 
 import assert from 'node:assert/strict';
 import {

@@ -13,10 +13,9 @@
  * - All connected voters run Zabra and agree.
  * - Every disconnected voter has sent this server a vote at some earlier time.
  *
- * Between `stop` and `start`, the server is syncing its transaction log. It sends no votes in that
- * period, because an outdated vote would mislead the other members. It briefly keeps the votes that
- * arrive in that period. The next election then need not wait for the senders to repeat these
- * votes.
+ * Between the calls to `stop` and `start`, the server is syncing its transaction log. It sends no
+ * votes during that time, because an outdated vote would mislead the other members. Incoming votes
+ * are buffered briefly, so that the next election need not wait for them to be sent again.
  */
 
 import { ServerState, SID_NONE, ZXID_MIN, ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -4,10 +4,10 @@
  * only if a quorum agrees with its data. The rules are:
  *
  * 1. If a quorum computed the same digest independently, that digest is correct.
- * 2. If all voters have replied and no digest has a quorum, earlier comparisons decide. The order
- *    of preference is: a tree that has matched another server's digests, then a tree that was never
- *    compared, then a tree that had a mismatch. If neither tree was ever compared, the leader's
- *    tree wins. Rule 2 is skipped if the follower's tree has had a mismatch.
+ * 2. If all voters have replied and no digest has a quorum, the tree with the better record in
+ * earlier digest comparisons wins. From best to worst, a tree has either matched another server's
+ * tree, never been compared, or had a mismatch. If neither tree was ever compared, the leader's
+ * tree wins. This rule does not apply if the follower's tree has had a mismatch.
  * 3. If these rules give no decision, neither tree is overwritten, and the follower keeps waiting.
  */
 

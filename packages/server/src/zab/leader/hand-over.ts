@@ -4,16 +4,16 @@
  * synchronizes its learners as usual. The transfer has three steps:
  *
  * 1. Preparing: the successor opens its quorum port and sends READY. The leader also waits briefly
- * for learners that are still synchronizing. These learners may be holding client connections from
- * a previous transfer.
+ * for learners that are still synchronizing, because they may have clients that have been waiting
+ * since a previous transfer.
  * 2. Draining: the leader queues new requests instead of proposing them. It waits until all
  * proposals are committed and the successor has acknowledged them. During this step, the leader can
  * still cancel the transfer and propose the queued requests.
- * 3. The leader sends HAND_OVER to every learner after the last COMMIT. If a forwarded request is
- * still uncommitted at that point, the leader never proposed it. The learner sends such a request
- * again, to the successor.
+ * 3. The leader sends HAND_OVER to every learner after the last COMMIT. Each learner then resends
+ * its unanswered write requests to the successor. This is safe, because the old leader never
+ * proposed them.
  *
- * A leader that is running out of zxids transfers leadership to itself.
+ * A leader that is running out of zxids transfers leadership to itself, to start a new epoch.
  *
  * Apache followers do not support transfers. If any follower runs Apache ZooKeeper, the leader just
  * commits its outstanding proposals and closes its learner connections.
@@ -147,7 +147,7 @@ export class HandOver {
         return;
       }
     }
-    if (this.#host.nowMs() >= this.#untilMs) this.#cancel(`it timed out (${this.#stage})`);
+    if (this.#host.nowMs() >= this.#untilMs) this.#cancel(`it timed out while ${this.#stage}`);
   }
 
   #objection(): string | null {
@@ -157,7 +157,7 @@ export class HandOver {
       const { sid, zabraVersion } = handler;
       if (handler.has(Since.HAND_OVER) || !handler.isForwarded) continue;
       if (zabraVersion === 0) return `server ${sid} is an Apache member`;
-      return `server ${sid} has protocol version ${zabraVersion}, which cannot transfer leadership`;
+      return `server ${sid} uses protocol version ${zabraVersion}, which is too old for transfers`;
     }
     return null;
   }

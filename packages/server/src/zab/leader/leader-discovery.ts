@@ -17,8 +17,8 @@ import type { LeaderHost } from '../zab-host.ts';
 /** An accepted epoch this far above ours indicates a faulty or malicious learner. */
 const EPOCH_JUMP_MAX = 1 << 16;
 const MOST_VOLUMES_LOST =
-  'most of the members that wrote this history restarted with empty volumes, so data that ' +
-  'only they had is missing. Restore their volumes. If that is impossible, stop all members ' +
+  'most of the members that wrote this history restarted with empty volumes, so committed ' +
+  'data could be lost. Restore their volumes. If that is impossible, stop all members ' +
   'and run "zabra recover" on the member with the highest zxid (docs/recovery.md)';
 
 export type DiscoveryStage =

@@ -6,7 +6,7 @@
  *
  * While a snapshot or a long DIFF is being sent, later packets are queued. Proposals and commits
  * are also queued between NEWLEADER and UPTODATE. The reason is that Apache learners lose a COMMIT
- * that arrives in that interval (quorum-protocol.md 22, scenario S7).
+ * that arrives in that interval (quorum-protocol.md 22).
  */
 
 import { assert, JuteWriter, PacketType, ZXID_NONE } from '@zabra/protocol';

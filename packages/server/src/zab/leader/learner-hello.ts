@@ -1,7 +1,8 @@
 /**
- * LearnerHello: parses and validates a learner's first packet, FOLLOWERINFO or OBSERVERINFO, for a
- * leader or an observer master (`LeaderProcessCEPOCH`; quorum-protocol.md 5.2 and 6). It yields the
- * learner's identity, kind and accepted epoch, or the reason to reject it.
+ * Parses and validates FOLLOWERINFO or OBSERVERINFO, the first packet that a learner sends to its
+ * leader or observer master. The result is either the learner's identity, kind and accepted epoch,
+ * or a reason to reject the learner. See quorum-protocol.md 5.2 and 6, and `LeaderProcessCEPOCH` in
+ * Zab.tla.
  */
 
 import { epochOf, LEARNER_PROTOCOL_VERSION, PacketType, packetName } from '@zabra/protocol';

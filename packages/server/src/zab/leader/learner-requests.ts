@@ -90,7 +90,7 @@ export class LearnerRequests {
         this.#host.log(
           'warn',
           'LearnerHandler',
-          `${handler.sid} sent ${packetName(type)}: ignored`,
+          `Server ${handler.sid} sent ${packetName(type)}: ignored, as this packet is unexpected`,
         );
     }
   }

@@ -223,7 +223,7 @@ export class ObserverMaster {
       return;
     }
     if (epochOf(zxid) > this.#epoch) {
-      this.drop(handler, `its history ends at 0x${zxidToHex(zxid)}, beyond epoch ${this.#epoch}`);
+      this.drop(handler, `its last zxid 0x${zxidToHex(zxid)} is later than epoch ${this.#epoch}`);
       return;
     }
     handler.lastZxid = zxid;

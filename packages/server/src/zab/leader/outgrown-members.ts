@@ -1,8 +1,8 @@
 /**
- * Decides when the leader starts a new epoch because a member cannot accept the current epoch. This
- * happens if the member has already accepted a later epoch from a candidate that never became
- * leader. The leader first waits for initLimit, counted from the first time that a member with a
- * later epoch connects. The next such connection then triggers the new epoch.
+ * Decides when the leader starts a new epoch so that a member can rejoin. A member cannot follow
+ * the leader if it has already accepted a later epoch, from a candidate that never became leader.
+ * The leader does not react to the member's first connection attempt. It starts the new epoch if
+ * such a member tries to connect again more than initLimit after that first attempt.
  */
 
 export class OutgrownMembers {

@@ -5,9 +5,9 @@
  *
  * - SNAP is always correct, so it may replace any other choice.
  * - TRUNC is used only for Zabra learners, which verify the result.
- * - TRUNC never crosses an epoch boundary. Across epochs, nothing proves that the learner has the
- * transaction at which the truncated log should end. A learner with extra transactions from another
- * epoch therefore gets SNAP.
+ * - TRUNC never crosses an epoch boundary. The leader could not be sure that the learner has the
+ * transaction that it must truncate back to. A learner with extra transactions from another epoch
+ * therefore gets SNAP.
  * - A Zabra learner that reconnects keeps its uncommitted proposals of the current epoch. The
  * leader may already have counted the learner's ACKs of these proposals.
  * - If the learner needs transactions that are no longer in the leader's memory, this code returns

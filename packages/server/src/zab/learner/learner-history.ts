@@ -5,8 +5,8 @@
  *
  * During synchronization, the learner keeps a proposal in memory, and appends it to the log only
  * when it is committed. After the learner has acknowledged NEWLEADER, it appends every proposal on
- * arrival. It acknowledges the proposal once the proposal is on disk. An observer's log only ever
- * receives committed transactions.
+ * arrival. It acknowledges the proposal once the proposal is on disk. An observer logs only
+ * committed transactions.
  *
  * Invariant: `#pending` holds the received but uncommitted transactions, in zxid order.
  */
@@ -74,7 +74,7 @@ export class LearnerHistory {
     else this.#hold(copyOf(proposal));
     const bytesMax = this.#host.limits.queueBytesMax * UNCOMMITTED_FACTOR;
     if (this.#pendingBytes <= bytesMax) return null;
-    return `${this.#pendingBytes} bytes of proposals wait for their COMMIT`;
+    return `${this.#pendingBytes} bytes of proposals wait for a COMMIT, which exceeds the limit`;
   }
 
   /**
@@ -171,9 +171,9 @@ function copyOf({ zxid, buffer, start, end }: Proposal): Proposal {
 
 /** A leader commits everything from older epochs, and proposes only in its own epoch. */
 function foreign(zxid: number): string {
-  return `PROPOSAL of ${zxid.toString(16)}, which is not in the leader's epoch`;
+  return `the PROPOSAL of ${zxid.toString(16)} is not in the leader's epoch`;
 }
 
 function gap(what: string, last: number, found: number): string {
-  return `${what} of ${found.toString(16)} does not follow ${last.toString(16)}`;
+  return `out of order: ${what} of ${found.toString(16)} does not follow ${last.toString(16)}`;
 }

@@ -56,8 +56,8 @@ export function objectionToEpoch(
   askedEpoch: number,
 ): string | null {
   if (epoch < acceptedEpoch) {
-    return `its epoch ${epoch} is below ${acceptedEpoch}, which this server has accepted`;
+    return `its epoch ${epoch} is below ${acceptedEpoch}, the last epoch that this server accepted`;
   }
   if (askedEpoch < 0 || askedEpoch === epoch) return null;
-  return `the epoch changed from ${askedEpoch} to ${epoch} after we asked for a snapshot`;
+  return `the epoch changed from ${askedEpoch} to ${epoch} after this server requested a snapshot`;
 }
