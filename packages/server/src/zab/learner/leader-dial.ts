@@ -10,6 +10,7 @@ import type { HostPort } from '@zabra/protocol';
 import type { LearnerHost, PacketLink } from '../zab-host.ts';
 
 const TRIES_MAX = 25;
+const REDIALS_MAX = 3;
 const RETRY_AFTER_MS = 20;
 
 export class LeaderDial {
@@ -18,6 +19,7 @@ export class LeaderDial {
   /** Dials in progress by link id. */
   readonly #dials = new Map<number, PacketLink>();
   #tries = 0;
+  #redials = 0;
   /** When the next attempt starts; -1 while one is in progress or none is left. */
   #retryAtMs = -1;
   readonly #untilMs: number;
@@ -50,6 +52,17 @@ export class LeaderDial {
     if (!this.#dials.delete(link.id) || this.#dials.size > 0) return;
     if (this.#tries >= TRIES_MAX) this.#failure = `no connection in ${TRIES_MAX} tries: ${reason}`;
     else this.#retryAtMs = this.#host.nowMs() + RETRY_AFTER_MS;
+  }
+
+  /**
+   * Schedules another attempt after a connection was accepted and closed without a reply. During a
+   * leadership transfer, an observer can reach a follower just before it closes and reopens its
+   * port. Returns false if no attempt is left.
+   */
+  redial(): boolean {
+    if (this.#redials++ >= REDIALS_MAX) return false;
+    this.#retryAtMs = this.#host.nowMs() + RETRY_AFTER_MS;
+    return true;
   }
 
   tick(): void {

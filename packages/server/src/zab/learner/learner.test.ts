@@ -99,6 +99,24 @@ test('the first address that answers is kept, and the other connections are clos
   assert.equal(second.take().length, 1);
 });
 
+test('only an observer redials, three times, after a close without a reply', () => {
+  const observer = new LearnerFixture();
+  observer.host.isObserver = true;
+  for (let attempt = 1; attempt <= 4; attempt++) {
+    assert.equal(left(observer), '');
+    observer.connect();
+    assert.equal(observer.host.dials.length, attempt);
+    assert.equal(observer.link.take().length, 1);
+    observer.learner.onLinkClosed(observer.link, 'reset');
+    if (attempt < 4) observer.after(20);
+  }
+  assert.match(left(observer), /closed: reset/);
+  const follower = new LearnerFixture();
+  follower.connect();
+  follower.learner.onLinkClosed(follower.link, 'reset');
+  assert.match(left(follower), /closed: reset/);
+});
+
 test('connecting takes initLimit at most, and needs an address', () => {
   const fixture = new LearnerFixture();
   void fixture.learner;

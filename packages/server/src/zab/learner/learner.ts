@@ -116,7 +116,11 @@ export class Learner {
   /** Also called for a failed dial. */
   onLinkClosed(link: PacketLink, reason: string): void {
     if (this.#step === 'connecting') this.#dial.onLinkClosed(link, reason);
-    else if (link === this.#link) this.#leave(`the connection to the leader closed: ${reason}`);
+    else if (link !== this.#link) return;
+    else if (this.#step === 'hello' && this.#host.isObserver && this.#dial.redial()) {
+      this.#step = 'connecting';
+      this.#link = null;
+    } else this.#leave(`the connection to the leader closed: ${reason}`);
   }
 
   onPacket(link: PacketLink, packet: Packet): void {
