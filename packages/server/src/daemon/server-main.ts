@@ -107,7 +107,7 @@ async function serve(
     stopCode = code;
     say(log, 'info', `${why}: stopping gracefully`);
     setTimeout(() => {
-      say(log, 'warn', `Stopping takes longer than ${STOP_MS_MAX} ms: exiting immediately`);
+      say(log, 'warn', `Shutdown did not finish in ${STOP_MS_MAX} ms: exiting immediately`);
       leave(code);
     }, STOP_MS_MAX).unref();
     server.stop();

@@ -127,7 +127,7 @@ export class ServerProcess {
     if (this.#health !== null) {
       const port = await this.#health.start().catch(endWith(EXIT_HEALTH_PORT));
       const at = `http://${this.#settings.edge.health?.host}:${port}/ready`;
-      this.#say('info', 'HealthServer', `Health at ${at}`);
+      this.#say('info', 'HealthServer', `Serving health checks at ${at}`);
     }
     for (const extra of this.#extras) await this.#startExtra(extra);
     this.#loop.start();

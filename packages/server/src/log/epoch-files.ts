@@ -1,19 +1,18 @@
 /**
- * Reads acceptedEpoch and currentEpoch, and determines their values at startup
+ * Reads the files `acceptedEpoch` and `currentEpoch`, and determines the two epochs at startup
  * (quorum-protocol.md 4.3, storage-and-config.md 12.2). Each file contains only a decimal number.
  *
- * A file must be recreated if it is missing, or if the transaction history shows that its epoch is
- * out of date. The server recreates the file only if a safe value is known. The rules for a safe
- * value are:
+ * The server recreates a file that is missing or that is out of date compared with the log. It does
+ * so only if it can choose a safe value:
  *
- *   accepted  This server has promised not to follow a leader of a lower epoch. A value that is too
- *             high only wastes an epoch. A value that is too low lets two leaders share an epoch.
- *             The new value is the upper bound stored in `watermark`. Without such a bound, the
- *             server adds EPOCH_LEAP to the highest epoch that its data shows.
- *   current   This is the epoch of the server's history, and elections rank servers by it. A value
- *             that is too high gives a wrong rank. So does a value that is two or more epochs too
- *             low. If the lost value must have been either N or N + 1, the server uses N. This is
- *             safe because any server with epoch N + 1 has all of this server's transactions.
+ *   accepted  The server has promised to follow no leader of a lower epoch. A value that is too low
+ *             could let two leaders share an epoch, whereas a high value only skips epoch numbers.
+ *             The server therefore uses the upper bound stored in `zabra.watermark`. If there is
+ *             none, it adds a large margin (EPOCH_LEAP) to the highest epoch found in its data.
+ *   current   Elections rank servers by this epoch, so the value must never be too high. It may be
+ *             too low by one, but not by more. If the lost value was either N or N + 1, the server
+ *             uses N. This is safe because any server with epoch N + 1 has all of this server's
+ *             transactions.
  */
 
 import { assert, EPOCH_MAX, epochOf, utf8Decode } from '@zabra/protocol';
@@ -83,9 +82,9 @@ export function settleEpochs(
   // history with one transaction of an epoch contains all of that epoch's initial history.
   if (current !== null) return { accepted, current: floor };
   if (bound !== null && bound <= lastEpoch + 1) return { accepted, current: lastEpoch };
-  const range = bound === null ? `${lastEpoch} or more` : `${lastEpoch} to ${bound}`;
+  const range = bound === null ? `at least ${lastEpoch}` : `between ${lastEpoch} and ${bound}`;
   const why = found.damage ?? `"${CURRENT_EPOCH_FILE}" is missing or out of date`;
-  return `Cannot determine the current epoch, which was ${range}: ${why}`;
+  return `Cannot determine the current epoch (the lost value was ${range}): ${why}`;
 }
 
 /** The whole ensemble would adopt an absurd acceptedEpoch, and could then run out of epochs. */

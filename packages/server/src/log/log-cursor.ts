@@ -8,11 +8,10 @@
  * exactly the entries after it. Each entry must be intact and must follow the previous entry
  * without a gap. The cursor stops at the first entry that fails these checks.
  *
- * The server may be writing a file while the cursor reads it. An unfinished write can look like
+ * The server may be writing a file while the cursor reads it, and an unfinished write can look like
  * damage or like the end of the file. The cursor therefore reports damage or the end of a file only
- * in data that was known to be completely written before the read began. A log file written by
- * Zabra is complete once the next file exists. The newest file is complete up to the synced
- * position.
+ * in data that was completely written before the read began. In the newest file, that is the data
+ * up to the synced position. An older file written by Zabra is always complete.
  */
 
 import { counterOf, epochOf, TXN_HEADER_BYTES, ZXID_NONE, zxidToHex } from '@zabra/protocol';
@@ -223,7 +222,7 @@ export class LogCursor {
   #gapBefore(zxid: number): string | null {
     const gap = whyDiscontinuous(this.#lastZxid, zxid, this.#link ?? ZXID_NONE);
     const isUnproven = this.#link === ZXID_NONE && zxid !== this.#lastZxid + 1;
-    return gap ?? (isUnproven ? 'it begins an epoch and has no link to the previous one' : null);
+    return gap ?? (isUnproven ? 'it begins an epoch but does not record the previous zxid' : null);
   }
 
   /** Handles the first entry after the zxid; `before` is the zxid that precedes it. */

@@ -9,16 +9,17 @@
  *   5 Repair the disk: truncate a partly written end of the log, remove leftover files, sync the
  *     files that were read, and update `zabra.watermark` and the epoch files.
  *
- * If the history is damaged, the outcome depends on whether the server can wait for a leader to
- * send a new copy. If the server cannot wait, the damage is a fatal error. If the server can wait,
- * recovery leaves the history on disk unchanged and ends with an empty state. Recovery then also
- * reports the highest zxid that the history may have contained (`damage-survey`).
+ * If the files are too damaged to recover from, recovery normally fails with a fatal error. The
+ * exception is an ensemble member that is allowed to wait for a new copy of the data from the
+ * leader. Such a member leaves its log and snapshots unchanged and starts with an empty state.
+ * Recovery then reports the highest zxid that the damaged files may have contained
+ * (`damage-survey`).
  *
- * A vote in an election is a promise that the server has the history that it advertises. The server
- * must therefore not advertise its history until the changes of step 5 are on stable storage.
+ * The server must not vote in an election until the changes of step 5 are on stable storage,
+ * because a vote promises that the server has all transactions up to the zxid in the vote.
  *
- * Based on storage-and-config.md 8 and quorum-protocol.md 4.3. In cases where Apache guesses at the
- * history, Zabra refuses to start.
+ * Based on storage-and-config.md 8 and quorum-protocol.md 4.3. Where Apache ZooKeeper would start
+ * with possibly incomplete data, Zabra refuses to start.
  */
 
 import { ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';
@@ -262,7 +263,7 @@ export class Recovery {
     this.#log(
       'info',
       mayStart
-        ? 'Starting without history'
+        ? 'No existing data found: starting with an empty data tree'
         : 'No history found, and starting a new one is not allowed',
     );
     this.#sink.begin();
@@ -320,7 +321,7 @@ export class Recovery {
       return;
     }
     if (replay.cut !== null && this.#parts.port.reader.errors.has(replay.cut.name)) {
-      this.#refuse(`Cannot determine where "${replay.cut.name}" ends`);
+      this.#refuse(`Cannot find the end of the log file "${replay.cut.name}" due to a read error`);
       return;
     }
     const missing = this.#whatIsMissing(replay.lastZxid) ?? this.#whyOpenLogIsShort(replay);
@@ -418,9 +419,9 @@ export class Recovery {
   }
 
   #tell({ lastZxid, appliedCount }: Replay): void {
-    const base = this.#base === null ? 'no snapshot' : `"${this.#base.name}"`;
+    const base = this.#base === null ? 'an empty state' : `"${this.#base.name}"`;
     const end = `zxid 0x${zxidToHex(lastZxid)}`;
-    this.#log('info', `Recovered from ${base} and ${appliedCount} transactions to ${end}`);
+    this.#log('info', `Recovered to ${end} from ${base} and ${appliedCount} logged transactions`);
   }
 
   #refuse(fault: string, loss: Loss = 'damage'): void {

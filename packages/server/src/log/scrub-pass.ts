@@ -1,8 +1,8 @@
 /**
- * ScrubPass: reads the log files and snapshots once, one chunk at a time, and lists the damaged
- * files. It first reads the files that recovery would need, and also checks that they form a
- * continuous history. It then reads older files, newest first, until it reaches the limit for one
- * pass. The next pass continues with the older files where this pass stopped.
+ * ScrubPass: performs one pass of the background check for damaged log files and snapshots
+ * (`scrub`). It first reads the files that recovery would need, and checks that no transaction is
+ * missing from them. It then reads older files, newest first, up to a limit per pass. The next pass
+ * continues with the remaining older files. Files are read one chunk at a time.
  */
 
 import { ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';
@@ -119,7 +119,7 @@ export class ScrubPass {
     const short = `the log ends at zxid 0x${reached}, but transaction 0x${synced} was written`;
     const gap = this.#gap ?? (this.#reachedZxid < this.#syncedZxid ? short : null);
     if (gap !== null) return { directory: 'log', name: null, message: `Data is missing: ${gap}` };
-    const message = `Data is missing: "${snapshotName(snapshotZxid)}" is missing`;
+    const message = `Data is missing: the file "${snapshotName(snapshotZxid)}" no longer exists`;
     return this.#isBaseMissing ? { directory: 'snap', name: null, message } : null;
   }
 

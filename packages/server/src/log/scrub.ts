@@ -3,11 +3,14 @@
  * damage before a restart needs the files. Damaged files are repaired from the in-memory state.
  * This class schedules the passes over the files and limits their rate.
  *
- * A repair first saves the in-memory state in a snapshot, because a snapshot is the only disk write
- * that can fail without stopping the server. Once the snapshot is written, the repair restores the
- * small metadata files and starts a new log file. If the older log files contain transactions that
- * are not in the snapshot, a second snapshot is written. The damaged files are set aside (renamed)
- * last, so the evidence of the damage is still in place after a crash during the repair.
+ * A repair has these steps:
+ *
+ *   1 Save the in-memory state in a snapshot. This comes first because a snapshot is the only disk
+ *     write that can fail without stopping the server.
+ *   2 Rewrite any damaged metadata files, and start a new log file.
+ *   3 Write a second snapshot if the older log files have transactions that the first one lacks.
+ *   4 Rename the damaged files to take them out of use. This comes last so that the damage is still
+ *     detectable if the server crashes during the repair.
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
@@ -155,7 +158,7 @@ export class Scrub {
 
   #onUnread(error: string): void {
     this.stats.error = error;
-    this.#parts.log('warn', 'Scrub', `Cannot check all files: ${error}`);
+    this.#parts.log('warn', 'Scrub', `Cannot check all data files for damage: ${error}`);
   }
 
   #endPass(pass: ScrubPass, snapshotZxid: number): void {

@@ -18,7 +18,7 @@ const KEYTAB_CACHE = `MEMORY:${randomUUID()}`;
 const KDC_REQUESTS = new CallLimit(1);
 /** MIT's minor statuses for KDC_ERR_S_PRINCIPAL_UNKNOWN, KDC_UNREACH and REALM_UNKNOWN. */
 const [NO_SERVER, NO_KDC, NO_REALM] = [7, 156, 154].map((code) => 0x96c73a00 + code);
-const KDC_ADVICE = 'Check that the KDC runs, and that krb5.conf names it for that realm';
+const KDC_ADVICE = 'Check that the KDC runs and is listed for that realm in krb5.conf';
 const SERVER_SETTINGS =
   'zookeeper.server.principal, or zookeeper.sasl.client.username and zookeeper.server.realm';
 
@@ -60,7 +60,7 @@ export class KerberosClient {
     }
     return (
       `${reason}. Check in the server's log that it uses Kerberos as "${this.#target}". ` +
-      `For another principal, set ${SERVER_SETTINGS}`
+      `If it uses another principal, set ${SERVER_SETTINGS}`
     );
   }
 

@@ -38,7 +38,7 @@ export class LogWriter {
     this.#thread = new Worker(new URL(LOG_THREAD_URL), options);
     this.#thread.on('error', ({ message }) => {
       this.#takeBack(
-        `Cannot write log files any more: ${message}. Their lines go to standard error until the ` +
+        `Cannot write log files any more: ${message}. Log lines go to standard error until the ` +
           'server is restarted',
       );
     });
@@ -71,7 +71,7 @@ export class LogWriter {
     }
     const hasLines = Atomics.load(this.#backlog, Backlog.CHARACTERS) > 0;
     const rest = hasLines ? 'the unwritten lines follow below' : 'an archive may stay uncompressed';
-    this.#takeBack(`Cannot finish the log files, no progress for ${STALL_MS_MAX} ms: ${rest}`);
+    this.#takeBack(`Cannot finish the log files (writing stalled for ${STALL_MS_MAX} ms): ${rest}`);
   }
 
   /** The lines that the thread is working on may reach their file as well. */

@@ -170,7 +170,7 @@ export class Network {
       ),
     );
     if (isLinkKind(kind) && isHiddenByLoopback(host, at.address)) {
-      const remedy = 'Correct the name (/etc/hosts), or set quorumListenOnAllIPs=true';
+      const remedy = 'Correct its entry in /etc/hosts, or set quorumListenOnAllIPs=true';
       const what = `"${host}" is ${at.address} on this machine, which other machines cannot reach`;
       this.#events.log('warn', 'QuorumPeer', `${what}. ${remedy}`);
     }

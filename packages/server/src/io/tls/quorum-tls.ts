@@ -177,7 +177,7 @@ export class QuorumTls {
     if (objection === null || this.#tolerated.has(address)) return;
     if (this.#tolerated.size >= TROUBLES_MAX) this.#tolerated.clear();
     this.#tolerated.add(address);
-    const remedy = 'ssl.quorum.hostnameVerification=true would refuse it';
+    const remedy = 'set ssl.quorum.hostnameVerification=true to refuse such connections';
     this.#log('warn', `Accepting ${host} as a member, although ${objection}; ${remedy}`);
   }
 

@@ -120,7 +120,7 @@ export class Revocation {
     if (!isSlow || this.#silent.has(url)) return;
     this.#silent.add(url);
     setTimeout(() => this.#silent.delete(url), SILENT_MS).unref();
-    this.#warn(`${warning} for a minute`);
+    this.#warn(`${warning} for the next minute`);
   }
 
   #crlAt(url: string, issuer: X509Certificate): Promise<Crl> {
