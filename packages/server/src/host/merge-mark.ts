@@ -1,15 +1,17 @@
 /**
- * Manages the file `zabra.merging`, which prevents a server from starting after an interrupted
- * `zabra recover --merge`. The file exists only during a merge that cannot recover all
- * transactions.
+ * Manages the marker file `zabra.merging`. The command `zabra recover --merge`, which rebuilds
+ * damaged data, creates this file if it cannot recover all transactions, and removes the file when
+ * it finishes. If the command is interrupted, the file remains and prevents the server from
+ * starting.
  *
- * Such a merge first writes a snapshot, and then gives the data a new history ID. The new ID tells
- * the other members to keep a copy of their old data before they replace it. If this server started
- * between the two steps, it would still have the old ID, and the other members would keep no copy.
- * Their old data might contain the transactions that the merge could not recover.
+ * Starting the server after an interrupted merge could destroy data. The merge first writes a
+ * snapshot, and then gives the data a new identifier (the history ID). When the other members see a
+ * new ID, they keep a copy of their own data before replacing it. If the server started with the
+ * new snapshot but the old ID, they would keep no copy, although their data might contain the
+ * missing transactions.
  *
  * Line 1 of the file is the name of the snapshot, and line 2 is the confirmation code of the merge.
- * Each further line describes one loss.
+ * Each further line describes data that could not be recovered.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * Writes the configuration files for a server that a command sets up: in a pod, in a container, in
- * the local ensemble, or for a backup. The generated zoo.cfg lists the settings in the given order,
- * followed by the members.
+ * Writes the configuration files for a server that a `zabra` command sets up: in a Kubernetes pod,
+ * in a container, in the local ensemble, or for a backup. The generated zoo.cfg lists the settings
+ * in the given order, followed by the members.
  */
 
 import fs from 'node:fs';

@@ -1,5 +1,6 @@
 /**
- * A small fake state machine and its environment, shared by the tests of the loop and the network.
+ * Provides a small fake of the server's state machine and its environment, for the tests of the
+ * event loop and the network code.
  */
 
 import { once } from 'node:events';

@@ -1,11 +1,11 @@
 /**
- * BaseLoader: loads the snapshot from which recovery starts (the base). This is the newest snapshot
- * that loads completely with valid checksums. Each attempt starts from a fresh state, so nothing
- * from a damaged file remains.
+ * BaseLoader: loads the snapshot from which recovery starts. It tries the snapshots from newest to
+ * oldest, until one loads completely with valid checksums. Each attempt starts from an empty tree,
+ * so no data from a damaged file remains.
  *
  * The loaded tree is compared with the digest that the snapshot stores. If Zabra wrote the
- * snapshot, a mismatch causes the snapshot to be rejected. If Apache wrote the snapshot, a mismatch
- * is only reported in the server log, because Apache's snapshots may be fuzzy.
+ * snapshot, a mismatch causes the snapshot to be rejected. If Apache ZooKeeper wrote the snapshot,
+ * a mismatch is only logged, because Apache takes its snapshots while the tree is changing.
  */
 
 import { DIGEST_VERSION, int64Equal, int64Hex, ZXID_MAX } from '@zabra/protocol';

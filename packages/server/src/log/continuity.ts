@@ -1,13 +1,13 @@
 /**
- * Checks that a transaction history has no gap. Recovery, the background file check (`scrub`) and
- * the offline tools all use this check (ADR 31). A leader also uses it when sending a DIFF from the
- * log files.
+ * Checks that no transaction is missing between two consecutive log entries. Recovery, the
+ * background file check (`scrub`) and the offline tools all use this check (ADR 31). A leader also
+ * uses it when sending a DIFF from the log files.
  *
- * Within an epoch, zxids reveal every gap. At a change of epoch, zxids alone cannot reveal a gap.
- * Suppose that 5:1 (epoch:counter) comes after 4:7. The history may be complete, or 4:8 to 4:20 may
- * be missing. To reveal such a gap, a log file that begins an epoch stores the zxid of the
- * preceding transaction. This stored zxid is called a link (`log-format`). Files written by Apache
- * or by releases before 0.3.0 have no link.
+ * Within an epoch, zxids are consecutive, so a missing transaction is easy to detect. At a change
+ * of epoch, however, the counter restarts. Suppose that 5:1 (epoch:counter) comes after 4:7. The
+ * log may be complete, or 4:8 to 4:20 may be missing. To reveal such a gap, a log file that begins
+ * an epoch stores the zxid of the preceding transaction. This stored zxid is called a link
+ * (`log-format`). Files written by Apache or by releases before 0.3.0 have no link.
  */
 
 import { counterOf, ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -1,9 +1,11 @@
 /**
- * DamageSurvey: computes the highest zxid that a server may have acknowledged before its files were
- * damaged (ADR 31). Until it is repaired, the server votes only for candidates whose history
- * includes this zxid. This rule prevents the loss of acknowledged transactions. The file
- * `zabra.watermark` records a synced zxid, but the server may have acknowledged later transactions.
- * This class therefore also examines the end of the newest log file.
+ * DamageSurvey: estimates how far the log reached on a server whose data files are damaged
+ * (ADR 31). The result is the highest zxid that the server may have acknowledged. Until the files
+ * are repaired, the server votes only for candidates that have reached this zxid, so that no
+ * acknowledged transaction is lost.
+ *
+ * The estimate starts from the synced zxid recorded in the file `zabra.watermark`. That record can
+ * lag behind the log, so this class also reads the newest log file.
  */
 
 import { COUNTER_MAX, counterOf, makeZxid, ZXID_NONE } from '@zabra/protocol';

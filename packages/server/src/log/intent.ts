@@ -1,9 +1,9 @@
 /**
- * Reads and writes the intent, a record that announces an operation on the data files. The
- * operation either truncates the log or installs a snapshot received from the leader. The record
- * makes the operation atomic. It is written to `zabra.intent` before any other file changes. Once
- * the record is written, the server always completes the operation. After a crash, the server
- * completes it at the next startup (`roll-forward`).
+ * Reads and writes the file `zabra.intent`, which makes two operations atomic: truncating the log,
+ * and installing a snapshot received from the leader. Before the server changes any data file, it
+ * describes the planned operation in this file. The description is called the intent. If the server
+ * crashes during the operation, it reads the intent at the next startup and completes the operation
+ * (`roll-forward`).
  *
  *   The file contains one checksummed record (`side-record`) with these fields:
  *     int  kind            1 for a truncation, 2 for a snapshot installation
@@ -18,9 +18,9 @@
  *     int  repairNumber    if above 0, an installation renames the old files and puts this number
  *                          in their names (since version 3)
  *
- * The two lists name the files that existed when the intent was written (ADR 8). Any other log file
- * or snapshot shows that other software, such as Apache ZooKeeper, has used the directory since
- * then. In that case, the intent is invalid.
+ * The two lists name the data files that existed when the intent was written (ADR 8). If the server
+ * finds any other log file or snapshot, then other software, such as Apache ZooKeeper, has used the
+ * directory since. The server then ignores the intent.
  */
 
 import { type JuteReader, type JuteWriter, ZXID_NONE } from '@zabra/protocol';

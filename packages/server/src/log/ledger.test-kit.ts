@@ -1,7 +1,8 @@
 /**
- * Ledger: a minimal state that shows whether a history was recovered completely. It lists the
- * applied transactions by zxid and checksum, and that list is its snapshot body. `Host` drives a
- * `Storage` as a peer does, with turns, appends, snapshots and completions.
+ * Ledger: a minimal replacement for the data tree in storage tests. It only lists the zxid and
+ * checksum of each applied transaction, so a test can see whether recovery restored them all. Its
+ * snapshots contain that list. The class `Host` calls `Storage` in the same way as a real server
+ * does.
  */
 
 import assert from 'node:assert/strict';

@@ -1,10 +1,10 @@
 /**
- * LogHistory: reads transactions that are no longer in memory from the log files. It decides
- * whether a learner may be synchronized from these files, and tracks readers so that a file is not
+ * LogHistory: lets a leader synchronize a learner from the log files, when the transactions that
+ * the learner needs are no longer in memory. It also tracks the open readers, so that no file is
  * removed while it is being read.
  *
- * Reading may start in a file only when all of these are true:
- * - Zabra wrote the file.
+ * The leader uses the log files only when all of these are true:
+ * - Zabra, not Apache ZooKeeper, wrote the first file that the learner needs.
  * - No transactions are missing between that file and the end of the log (see `watermark`).
  * - Sending the log to a learner is cheaper than sending a snapshot.
  *

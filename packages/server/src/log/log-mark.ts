@@ -1,14 +1,15 @@
 /**
- * Reads and writes small marker files that record facts about the log. The markers are in the
- * snapshot directory, so they survive the loss of the log directory. Without the markers, a server
- * that has lost its log would mistake its last snapshot for the latest state.
+ * Reads and writes the marker files that let a server detect at startup that its log is lost,
+ * outdated or wrong. The markers are in the snapshot directory, so they survive the loss of the log
+ * directory. Without them, a server that has lost its log would mistake its last snapshot for the
+ * latest state.
  *
- *   zabra.newest-log     An ensemble member stores the zxid of its newest log file here. The format
- *                        is defined in `side-record`.
- *   zabra.log-elsewhere  A server with a separate log directory writes this file. It contains the
- *                        sequence number that `zabra.watermark` had when the newest log file began.
- *   zabra.diverged       This text file explains why the other members found this server's history
- *                        to be wrong.
+ *   zabra.newest-log     The first zxid of the newest log file, in the format of `side-record`.
+ *                        Only ensemble members write this marker.
+ *   zabra.log-elsewhere  The update counter of `zabra.watermark` (a file in the log directory) when
+ *                        the newest log file was created. It reveals an outdated log directory.
+ *                        Only servers with a separate log directory write this marker.
+ *   zabra.diverged       A text that explains why the other members rejected this server's data.
  */
 
 import { utf8Decode, utf8Encode, ZXID_NONE } from '@zabra/protocol';

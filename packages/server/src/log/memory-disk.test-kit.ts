@@ -1,6 +1,7 @@
 /**
- * MemoryDisk: the disk of the unit tests and of the fuzzer. Requests wait until the test completes
- * them. Files, directories and the effects of a crash are those of the simulator's disk.
+ * MemoryDisk: an in-memory disk for the unit tests and the fuzzer. A disk request stays pending
+ * until the test completes it. Files, directories and crashes are modeled by the same code as in
+ * the simulator.
  */
 
 import assert from 'node:assert/strict';

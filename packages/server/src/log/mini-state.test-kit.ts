@@ -1,7 +1,8 @@
 /**
- * MiniState: a tree and sessions as plain objects, with just enough of the replay rules
- * (storage-and-config.md 5.1, 7 and 9) to check that an Apache data directory is read as Apache
- * reads it. It is the oracle for this module's tests, which must not depend on the real tree.
+ * MiniState: a simplified data tree and session table, made of plain objects. The storage tests use
+ * it because they must not depend on the real tree. It can replay transactions
+ * (storage-and-config.md 5.1, 7 and 9), so the tests can check that Zabra and Apache ZooKeeper
+ * recover the same state from a data directory.
  */
 
 import {

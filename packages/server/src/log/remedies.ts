@@ -1,7 +1,7 @@
 /**
- * Provides the advice that is shown to the operator when a server rejects the history on its disk.
- * An ensemble member can get a new copy from the leader; a standalone server has only its own disk
- * and its backups.
+ * Adds advice for the operator to the error message of a server that cannot start because its data
+ * is damaged. An ensemble member can get a new copy of the data from the leader. A standalone
+ * server must be restored from a backup or from the files that are still intact.
  */
 
 import { DIVERGED_MARK, WATERMARK_FILE } from './file-names.ts';

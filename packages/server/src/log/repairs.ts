@@ -1,5 +1,5 @@
 /**
- * Repairs: makes the disk changes that recovery needs once the history is known. It truncates a
+ * Repairs: makes the disk changes that recovery needs after it has replayed the log. It truncates a
  * partly written end of the log and removes leftover files. It also syncs the files and directory
  * entries that recovery has read. This sync is needed because a crashed process may have left its
  * last writes in the page cache. Afterwards the log durably ends at the same zxid as the in-memory

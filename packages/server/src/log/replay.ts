@@ -1,9 +1,10 @@
 /**
  * Replay: passes the logged transactions after a given zxid to a consumer (the sink). It also
- * decides how to handle damaged log files (storage-and-config.md 8.1 and 8.4, ADR 8). The delivered
- * history never has a gap (see `continuity.ts`). Apache ZooKeeper skips some gaps, and assumes that
- * some kinds of damage mark the end of a file. Zabra fails in both cases, because a wrong guess
- * loses transactions.
+ * decides how to handle damaged log files (storage-and-config.md 8.1 and 8.4, ADR 8).
+ *
+ * Replay fails if a transaction is missing (`continuity.ts`). Apache ZooKeeper is more lenient: it
+ * skips some gaps, and treats some kinds of damage as the end of a file. Zabra does not guess in
+ * this way, because a wrong guess loses transactions.
  *
  * Damage at the end of the newest log file may come from a torn write, which is a write that a
  * crash interrupted. The file `zabra.watermark` records the last synced zxid. If that file is

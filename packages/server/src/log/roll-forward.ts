@@ -1,7 +1,8 @@
 /**
- * RollForward: executes a truncation or a snapshot installation that has been recorded in
- * `zabra.intent` (`intent`). Each step is made durable before the next begins. Every step is
- * idempotent, so all steps are simply repeated after a crash.
+ * RollForward: truncates the log, or installs a snapshot received from the leader. The planned
+ * operation must already be recorded in the file `zabra.intent` (see `intent.ts`). Each step is
+ * made durable before the next begins. Every step is idempotent, so all steps are simply repeated
+ * after a crash.
  *
  *   truncate   The server removes the snapshots and log files that come after the target zxid.
  *              It then truncates the last remaining log file.
@@ -9,7 +10,8 @@
  *              It then removes all other snapshots. If the old history must be kept, the server
  *              renames the old files instead of removing them.
  *
- * Finally, `zabra.watermark` is rewritten for the new log, and `zabra.intent` is removed.
+ * Finally, the server updates `zabra.watermark`, which records how far the log is synced, and
+ * removes `zabra.intent`.
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

@@ -1,9 +1,9 @@
 /**
- * Selects the files to set aside (rename) after the background file check (`scrub`) has found
- * damage. The remaining history must have no gap. If it had a gap and the operator returned to
- * Apache ZooKeeper, Apache would silently skip the missing transactions. Setting aside one log file
- * in the middle of the history would leave such a gap. A damaged log file is therefore set aside
- * together with all older log files. The snapshots that need those log files are set aside too.
+ * Selects the files to take out of use, by renaming them, after the background file check (`scrub`)
+ * has found damage. A damaged log file is renamed together with all older log files and the
+ * snapshots that need them. Renaming only the damaged file would leave a gap in the log. If the
+ * operator later switched back to Apache ZooKeeper, Apache would silently skip the missing
+ * transactions.
  */
 
 import { ZXID_NONE } from '@zabra/protocol';

@@ -1,6 +1,7 @@
 /**
- * Checks the small files that the background file check (`scrub`) can restore from memory: the
- * marker files (`log-mark`), `zabra.watermark` and the epoch files.
+ * Checks the server's small metadata files for damage, as part of the background file check
+ * (`scrub`). These are the epoch files, `zabra.watermark` and the marker files of `log-mark.ts`.
+ * The server has their contents in memory, so it can rewrite a damaged one.
  */
 
 import { encodeEpoch, readEpochs, type SettledEpochs } from './epoch-files.ts';

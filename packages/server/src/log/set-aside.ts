@@ -1,7 +1,8 @@
 /**
- * Manages the files that a repair has set aside by renaming them to
- * `zabra.damaged.<number>.<name>`. They are kept only for the operator. The files from the latest
- * repair are always kept. Files from earlier repairs are kept up to fixed limits.
+ * Limits how many damaged data files the server keeps. A repair does not delete the files that it
+ * replaces. It renames them to `zabra.damaged.<number>.<name>`, so that the operator can inspect
+ * them. The files from the latest repair are always kept. Files from earlier repairs are kept up to
+ * fixed limits.
  */
 
 import type { DiskDirectory, DiskReader } from './disk.ts';

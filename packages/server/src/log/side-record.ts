@@ -6,10 +6,10 @@
  *   record = int magic, int version, int oldest version that may read the record,
  *            int length, payload of that length, int CRC-32 of all preceding bytes
  *
- * A later version may append fields to the payload. For any other change, it must raise the third
- * field, the oldest version that may read the record. A reader uses only the fields that it knows,
- * and never guesses. If a record is unreadable, `whyUnread` reports whether the record is damaged
- * or too new. The caller then decides what to do (ADR 19).
+ * A later format version may append fields to the payload, and older readers ignore those fields.
+ * Any other change to the format must raise the "oldest version" field. If a record is unreadable,
+ * `whyUnread` reports whether the record is damaged or too new. The caller then decides what to do
+ * (ADR 19).
  */
 
 import { crc32, JuteReader, JuteWriter } from '@zabra/protocol';

@@ -12,11 +12,12 @@
  * The dbid field holds the snapshot's zxid only if the file has no digest section. The zxid is then
  * encoded with check bits, in the same way as the dbid of a log file (`log-format`).
  *
- * A seal's checksum is the Adler-32 of all uncompressed bytes before it. The digest and zxid
- * sections are optional, and the file does not say which of them are present. Zabra infers this
- * from the number of bytes after the first seal. Apache instead expects the sections that its own
- * settings enable. Apache could therefore mistake a lone zxid section for a digest section. For
- * this reason, Zabra never writes the zxid section without the digest section.
+ * A seal's checksum is the Adler-32 of all uncompressed bytes before it.
+ *
+ * The digest and zxid sections are optional, and no field says which of them are present. Zabra
+ * infers this from the number of bytes after the first seal. Apache ZooKeeper relies on its own
+ * settings instead, so it could misread a zxid section as a digest section. Zabra therefore writes
+ * the zxid section only together with the digest section.
  */
 
 import {

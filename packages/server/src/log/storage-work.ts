@@ -1,8 +1,10 @@
 /**
- * StorageWork: runs the background work of `Storage`. Snapshots, installations of received
- * snapshots and truncations run one at a time; a purge may run concurrently with a snapshot. This
- * class also decides when a snapshot is due and when log writes must wait for a snapshot. It stops
- * all work when the server's role as leader or learner ends.
+ * StorageWork: schedules the long-running disk tasks of `Storage`. These tasks write a snapshot,
+ * install a snapshot received from the leader, truncate the log, or purge old files. They run one
+ * at a time, except that a purge may run while a snapshot is written.
+ *
+ * This class also decides when a snapshot is due and when log writes must wait for a snapshot. It
+ * stops all tasks when the server stops being a leader or a learner.
  */
 
 import { ZXID_NONE, zxidToHex } from '@zabra/protocol';

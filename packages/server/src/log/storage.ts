@@ -4,14 +4,13 @@
  *
  * Usage: call `recover`, then `step` until it returns `done`. If `step` returns `more`, call it
  * again in the next event loop turn. If it returns `wait`, call it again after the next disk
- * completion. If `wantsSnapshot` is set after recovery, call `startSnapshot`. This is needed
- * because an empty directory has no snapshot, and the server may acknowledge nothing until a
- * snapshot exists.
+ * completion. The server must have a snapshot before it acknowledges anything, so call
+ * `startSnapshot` if `wantsSnapshot` is set after recovery (for example, in an empty directory).
  *
- * Call `append` for each transaction, `stepWork` in each turn, and `flush` at the end of each turn.
- * Pass every completion to `onDisk`, and check `failure` after each call of `onDisk` or `step`.
- * When the server's role as leader or learner ends, call `settle`. Once `settle` has completed,
- * call `recover` again if the in-memory state must be rebuilt.
+ * Call `append` for each transaction. In each event loop turn, call `stepWork`, and call `flush` at
+ * the end.  Pass every completion to `onDisk`, and check `failure` after each call of `onDisk` or
+ * `step`. When the server's role as leader or learner ends, call `settle`. Once `settle` has
+ * completed, call `recover` again if the in-memory state must be rebuilt.
  *
  * Storage does not start snapshots by itself, because only the caller knows when the state has no
  * uncommitted changes. The files are handled by `recovery`, `txn-log`, `snapshot-job`,

@@ -1,10 +1,12 @@
 /**
- * Truncation: executes a leader's TRUNC. It first verifies that the history up to the requested
- * zxid can be recovered from the files that will remain. This check writes nothing. Recovery
- * requires an older snapshot with valid checksums, and a log without gaps after that snapshot. If
- * the check passes, the truncation is recorded in `zabra.intent` and then executed. No file changes
- * unless the truncation is certain to succeed. Snapshots that contain truncated transactions are
- * removed too (quorum-protocol.md 22, scenario S2).
+ * Truncation: removes all transactions after a given zxid from the disk, when the leader sends
+ * TRUNC. Snapshots that contain those transactions are removed too (quorum-protocol.md 22, scenario
+ * S2).
+ *
+ * Before it changes any file, this class checks that the server can recover from the files that
+ * will remain. That requires an older snapshot with valid checksums, followed by a log without
+ * gaps. If the check passes, the truncation is recorded in the file `zabra.intent`, so that it can
+ * be completed after a crash, and is then executed.
  */
 
 import { counterOf, ZXID_NONE } from '@zabra/protocol';

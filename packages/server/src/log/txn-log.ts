@@ -3,10 +3,10 @@
  * Entries that arrive during a sync accumulate in a buffer (`slab`). The next write stores all of
  * these entries as one contiguous range. There is no delay or batch size to tune.
  *
- * No file is open after recovery or a roll. The next entry creates the file `log.<zxid of that
- * entry>`. One disk request writes the header and the first entries. A file that was closed is
- * never appended to. These are Apache's rules (storage-and-config.md 4.2). Each new file is
- * recorded in `zabra.watermark` before the file is created.
+ * Log files follow Apache ZooKeeper's rules (storage-and-config.md 4.2). After recovery or a log
+ * roll, the next entry starts a new file, `log.<zxid of that entry>`. A closed file is never
+ * appended to. One disk request writes the header and the first entries. Each new file is recorded
+ * in `zabra.watermark` before the file is created.
  *
  * Invariant: syncedZxid <= lastLoggedZxid; entries are handed to the disk in the order of `append`.
  */

@@ -1,9 +1,9 @@
 /**
- * Maintains `zabra.watermark`, a small file next to the log. The file records a zxid up to which
- * the log is known to be synced and acknowledged; the log may extend further. Recovery uses this
- * zxid to distinguish a partly written end of the log from corruption (ADR 8). Damage after this
- * zxid affects no transaction that is known to be acknowledged. Recovery truncates the log at such
- * damage. Damage at or before this zxid causes the log to be rejected.
+ * Maintains `zabra.watermark`, a small file that records the last zxid known to be synced to the
+ * log and acknowledged. The log itself may extend further. Recovery uses this zxid to distinguish
+ * an interrupted write from corruption (ADR 8). If the log is damaged after this zxid, recovery can
+ * truncate the log at the damage. If the log is damaged at or before this zxid, acknowledged data
+ * is affected, and recovery rejects the log.
  *
  *   The file has two slots, at byte offsets 0 and 4096. Each slot contains one checksummed record
  *   (`side-record`) with these fields:
@@ -25,20 +25,19 @@
  *     zxid   checkpoint      the zxid of a committed transaction, or -1 (since version 4)
  *     long   digest          the server's tree digest after `checkpoint` (since version 4)
  *
- * The fields from segment to acceptedEpoch form a signature, which identifies the log that the
- * watermark describes (ADR 8). Apache does not update the watermark. However, Apache appends only
- * to new log files, and raises acceptedEpoch before it truncates a log. Either action changes a
- * value that the signature records. After Apache has run, the signature no longer matches, and the
- * watermark is invalid.
+ * Apache ZooKeeper does not update this file, so Zabra must detect whether Apache has changed the
+ * log. For this purpose, the fields from `segment` to `acceptedEpoch` form a signature of the log
+ * (ADR 8). Apache starts a new log file before it appends, and raises acceptedEpoch before it
+ * truncates. In both cases the signature no longer matches, and Zabra ignores the watermark.
  *
  * The field wholeSince guards against a gap that zxids cannot reveal (ADR 20). Such a gap arises
  * when both of these are true:
  * - One log file ends before the zxid of the newest snapshot.
  * - The next log file begins a new epoch.
  *
- * The watermark uses the same disk queue as the log, and is written after the log entries. It
- * usually has no sync of its own. It is written every few log syncs, and when the log becomes idle
- * unless it was written just before. An update never overwrites the slot that is known to be on
+ * The watermark is written after the log entries, through the same disk queue, and is usually not
+ * synced. Under load, it is written every few log syncs. It is also written when the log becomes
+ * idle, subject to a minimum interval. An update never overwrites the slot that is known to be on
  * stable storage. A torn write therefore loses only the latest update.
  */
 

@@ -1,8 +1,8 @@
 /**
- * BulkWork: estimates how long a large operation will block the server, in units of one znode
- * deletion (a few microseconds). A large operation is atomic and cannot be spread over several
- * event loop turns. The server does not respond while the operation runs, so it warns the other
- * members beforehand (ADR 34). No estimate is made for ordinary requests.
+ * BulkWork: estimates how long a large operation, such as deleting many znodes, will block the
+ * server. Such an operation is atomic, so the server cannot respond to anything until the operation
+ * finishes. The server uses the estimate to warn the other members of the pause (ADR 34). The unit
+ * is the time to delete one znode (a few microseconds). No estimate is made for ordinary requests.
  */
 
 /** The amount of work that makes a turn long: some tens of milliseconds on an idle CPU. */

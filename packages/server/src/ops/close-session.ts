@@ -2,10 +2,10 @@
  * closeSession (-11): closes a session and deletes its ephemeral znodes (client-protocol.md 8.7).
  * Either the client requests this operation, or the leader issues it when the session expires.
  *
- * The transaction lists the ephemerals that the session owns once all earlier writes are applied.
- * The list is truncated if the transaction would be too long for an Apache server to read.
- * Truncating the list is safe because applying the transaction also deletes unlisted ephemerals
- * (storage-and-config.md 9).
+ * The transaction lists the session's ephemeral znodes, including those that earlier writes are
+ * about to create. If the list is too long for an Apache server to read, it is shortened. This is
+ * safe because a server that applies the transaction deletes all of the session's ephemerals,
+ * listed or not (storage-and-config.md 9).
  *
  *   request  ignored
  *   txn      paths          empty when `closeSessionTxn` is off

@@ -1,7 +1,7 @@
 /**
  * Database: the parts of the replicated state that operations can access: the tree, the sessions,
- * the watches and their configuration. The tree and sessions fields are mutable because loading a
- * snapshot replaces them.
+ * the watches and the options. The tree and sessions fields are mutable because loading a snapshot
+ * replaces them.
  */
 
 import { type Acl, type Id, Perms } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * Records whether this server's tree digest matches the digests that the leader puts in
- * transactions (ADR 32). A mismatch does not show whether this server or the leader has the wrong
- * data. This class therefore only records the results. `zab/leader/disputes.ts` decides which
- * server is wrong.
+ * Records whether this server's copy of the tree matches the leader's (ADR 32). The leader puts a
+ * digest of its tree in transactions, and this server compares that digest with its own. A mismatch
+ * does not show which of the two servers has the wrong data. That decision is made in
+ * `zab/leader/disputes.ts`.
  */
 
 import { epochOf, ZXID_NONE } from '@zabra/protocol';

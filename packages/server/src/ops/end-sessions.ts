@@ -1,7 +1,7 @@
 /**
  * Closes every session after the data has been restored to an earlier point in time (ADR 36).
- * Clients may hold locks and watches from the discarded history. Only a session expiry tells a
- * client that its locks and watches are gone.
+ * Clients may still rely on locks and watches that were created after that point. Expiring their
+ * sessions is the only way to tell them that those locks and watches are gone.
  */
 
 import { JuteWriter, OpCode, writeTxnHeader } from '@zabra/protocol';

@@ -1,7 +1,8 @@
 /**
- * Determines whether a write requests an ephemeral znode, which requires a global session
- * (quorum-protocol.md 11.4, ZooKeeper's `checkUpgradeSession`). Only the request is examined, so
- * the result is the same for a create that will fail.
+ * Determines whether a write request would create an ephemeral znode. If so, a local session must
+ * first be upgraded to a global session (quorum-protocol.md 11.4, ZooKeeper's
+ * `checkUpgradeSession`). The check looks only at the request and does not consider whether the
+ * create will succeed.
  */
 
 import { isEphemeralMode, type JuteReader, OpCode } from '@zabra/protocol';

@@ -1,9 +1,11 @@
 /**
  * filteredList (500) and filteredListWithStatsAndData (506) from ClickHouse Keeper: list children
  * like getChildren2, but with a filter. Optionally, the reply includes each child's getData result.
- * Listing the names requires READ on the parent. A request that reveals more than the names also
- * requires READ on every child, so one unreadable child fails the whole request (Keeper's
- * `ZooKeeperListRequest`). The watch is the same as for getChildren, regardless of the filter.
+ *
+ * Listing the names requires READ permission on the parent. If the reply would reveal more than the
+ * names, the client also needs READ permission on every child, and one unreadable child fails the
+ * whole request. A watch behaves like a getChildren watch and ignores the filter. Based on Keeper's
+ * `ZooKeeperListRequest`.
  */
 
 import { ErrorCode, type JuteWriter, ListType, OpCode, Perms } from '@zabra/protocol';

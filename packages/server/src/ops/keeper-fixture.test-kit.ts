@@ -1,6 +1,7 @@
 /**
- * A StateFixture with ClickHouse Keeper's extensions enabled and a leader that supports them, and
- * builders for Keeper's request bodies.
+ * Provides a test fixture for ClickHouse Keeper's operations, and functions that build their
+ * requests. The fixture is a `StateFixture` with the Keeper extensions enabled and a leader that
+ * supports them.
  */
 
 import {

@@ -1,9 +1,11 @@
 /**
- * Provides the virtual znodes below /keeper, from which ClickHouse clients learn which Keeper
- * features a server supports. These znodes are not stored in the tree or the log, and exist only if
- * Keeper's extensions are enabled. If a real znode has the same path, reads return the virtual
- * znode, but writes change the real znode. Keeper's write features are advertised only while the
- * leader supports them. An Apache leader does not support them.
+ * Provides the virtual znodes below /keeper. ClickHouse clients read them to learn which features
+ * of ClickHouse Keeper the server supports. The features that involve writes are listed only if the
+ * current leader supports them, which an Apache ZooKeeper leader does not.
+ *
+ * The virtual znodes exist only if the Keeper extensions are enabled, and are not stored in the
+ * tree or the log. If a real znode has the same path, reads return the virtual znode, but writes
+ * change the real znode.
  */
 
 import {

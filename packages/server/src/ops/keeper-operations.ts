@@ -1,7 +1,7 @@
 /**
- * Lists the operations of ClickHouse Keeper. The read operations are available only if Keeper's
- * extensions are enabled. The write operations are available on every server, because other members
- * may forward them.
+ * Lists the operations that ClickHouse Keeper adds to the ZooKeeper protocol. The read operations
+ * are available only if the Keeper extensions are enabled. The write operations are available even
+ * if the extensions are disabled, because another member may forward such a write to this server.
  */
 
 import { checkNotExists, checkNotExistsAlone } from './check-not-exists.ts';

@@ -1,9 +1,8 @@
 /**
- * Checks whether a multi request can be decoded. For a malformed multi, it also decides whether an
- * error transaction goes into the transaction log (client-protocol.md 9). Other malformed write
- * requests produce no transaction. A malformed multi normally produces an error transaction, as in
- * Apache ZooKeeper 3.9.5. There is one exception. If the first malformed operation is a create with
- * a null ACL, the multi produces no transaction.
+ * Checks whether a multi request can be decoded, and decides how a malformed one is rejected
+ * (client-protocol.md 9). As in Apache ZooKeeper 3.9.5, a malformed multi is recorded in the
+ * transaction log as an error transaction, unlike other malformed writes. The exception is a multi
+ * whose first malformed operation is a create with a null ACL. Such a multi is not logged.
  */
 
 import { isCreateMode, isTtlMode, type JuteReader, OpCode } from '@zabra/protocol';

@@ -13,10 +13,9 @@
  *   txn      vector of { type, body as buffer }
  *   reply    { MultiHeader, body }..., MultiHeader(done)
  *
- * The transaction stores a create2 as a create, because old Apache servers drop a multi that
- * contains create2. It also stores ClickHouse Keeper's operations as Apache operations. The types
- * in the transaction can thus differ from the requested types. The reply therefore takes its result
- * types from the request.
+ * The reply takes its operation types from the request, because the types in the transaction can
+ * differ. A create2 is stored as a create, because old Apache servers drop a multi that contains
+ * create2. ClickHouse Keeper's operations are also stored as standard ZooKeeper operations.
  */
 
 import { ErrorCode, type JuteReader, OpCode } from '@zabra/protocol';

@@ -1,4 +1,7 @@
-/** Checks every reply that a test fixture receives against the operation's declared metadata. */
+/**
+ * Checks in tests that each reply is consistent with the metadata that its operation declares, such
+ * as the list of possible error codes.
+ */
 
 import assert from 'node:assert/strict';
 import {

@@ -1,9 +1,8 @@
 /**
- * Represents a znode as it will be once all proposed writes are applied, for validating further
- * writes. Instead of the znode's data, it holds only the data's length (for quotas) and a CRC of
- * the path and data (for the tree digest). A znode's digest is a CRC of its path, data and Stat in
- * that order. The digest can therefore be recomputed from the stored CRC when the Stat changes
- * (storage-and-config.md 7).
+ * Represents a znode as it will be once all proposed writes are applied, so that further writes can
+ * be validated against it. The znode's data is not stored. Quota checks need only the data's
+ * length, and the znode's digest needs only a CRC of the path and data. When the Stat changes, the
+ * new digest is computed from that CRC and the new Stat (storage-and-config.md 7).
  */
 
 import { type Acl, crc32, crc32OfView, JuteWriter } from '@zabra/protocol';

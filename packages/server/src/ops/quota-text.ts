@@ -1,13 +1,13 @@
 /**
  * Implements the text format of quota znodes (client-protocol.md 14), for both the limits that
  * users set and the usage that the server maintains. The text consists of key-number pairs
- * separated by commas or semicolons. An extra `=` precedes the hard limits, for older parsers that
- * do not know them. Anything after a second `=` in a pair is ignored.
+ * separated by commas or semicolons. An extra `=` precedes the hard limits. Parsers ignore anything
+ * after a second `=` in a pair, so older parsers skip the hard limits.
  *
  *   count=<n>,bytes=<n>[=;byteHardLimit=<n>;countHardLimit=<n>]
  *
- * Clients cannot write anything else to these znodes. Invalid pairs that older servers accepted are
- * skipped.
+ * The server rejects writes of any other text to these znodes. Existing data may contain invalid
+ * pairs that older servers accepted; the parser skips those pairs.
  */
 
 import { utf8Decode } from '@zabra/protocol';

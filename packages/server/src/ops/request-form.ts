@@ -1,6 +1,7 @@
 /**
- * Checks whether a write request can be decoded. A malformed request gets no zxid, unless it is a
- * multi that is logged as an error transaction (see `multi-form.ts`).
+ * Checks whether a write request can be decoded. A malformed request is rejected before it gets a
+ * zxid. The exception is a malformed multi, which is usually logged as an error transaction (see
+ * `multi-form.ts`).
  */
 
 import { type JuteReader, OpCode } from '@zabra/protocol';

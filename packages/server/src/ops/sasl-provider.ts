@@ -1,8 +1,8 @@
 /**
  * Implements the authentication scheme `sasl` (client-protocol.md 13.3). A client gets a `sasl`
  * identity only from a SASL exchange, never from an `auth` request. An ACL entry names a Kerberos
- * principal or a plain user name. The user `super` matches every `sasl` entry, and one ACL ID can
- * be configured to match every SASL user.
+ * principal or a plain user name. The user `super` matches every `sasl` entry. The configuration
+ * can also define a wildcard ID: an ACL entry with that ID matches every SASL user.
  */
 
 import type { AuthProvider } from './auth-provider.ts';

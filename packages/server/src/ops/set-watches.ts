@@ -1,9 +1,8 @@
 /**
  * setWatches (101) and setWatches2 (105): a reconnected client registers its watches again
  * (client-protocol.md 11.5). If a znode has changed since the client's last zxid, the client
- * immediately gets a synthetic event instead of the watch. If the client may not read the znode, it
- * gets no event and loses the watch. A client that had stayed connected would also have lost the
- * watch without an event.
+ * immediately gets a synthetic event instead of the watch. If the client lacks READ permission on
+ * that znode, the watch is dropped without an event, just as if the client had stayed connected.
  *
  * The request's lists of paths are processed in order, and a path in several lists can cause
  * several events. For persistent watches, events that the client missed are not sent.

@@ -1,8 +1,8 @@
 /**
- * Lets a learner check whether the leader's snapshot comes from the same history as the learner's
- * own tree. To make room for that snapshot, the learner may have to discard its own tree. So that
- * the check remains possible, this class keeps an 8-byte summary of each znode's creation zxid and
- * creation time.
+ * Keeps a compact summary of a learner's tree: 8 bytes per znode, derived from its creation zxid
+ * and creation time. When the leader sends a snapshot, the learner may have to discard its tree to
+ * free memory. With the summary, the learner can still check afterwards whether its old tree and
+ * the snapshot came from the same sequence of transactions.
  */
 
 import { zxidHi, zxidLo } from '@zabra/protocol';

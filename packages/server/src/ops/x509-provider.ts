@@ -1,8 +1,8 @@
 /**
  * Scheme `x509`: the identity of a TLS connection is the subject of the client certificate that the
- * handshake verified (client-protocol.md 13.3). The identity exists from the start, so an `auth`
- * request adds no identity. The request succeeds if the connection has an `x509` identity and fails
- * otherwise. Subjects are compared as strings, in Java's format.
+ * handshake verified (client-protocol.md 13.3). The connection has this identity as soon as the
+ * handshake completes. An `auth` request for this scheme adds nothing, and succeeds only if the
+ * connection already has an `x509` identity. Subjects are compared as strings, in Java's format.
  */
 
 import type { Id } from '@zabra/protocol';

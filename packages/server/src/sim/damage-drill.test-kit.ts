@@ -1,6 +1,7 @@
 /**
- * DamageDrill: three members with a history of four epochs, one log file per epoch, and snapshots
- * after the first two. Tests damage the files and check how the members react.
+ * DamageDrill: a simulated three-member ensemble for tests that damage data files and check how the
+ * members react. The members start with data from four epochs: one log file per epoch, and a
+ * snapshot after each of the first two epochs.
  */
 
 import assert from 'node:assert/strict';

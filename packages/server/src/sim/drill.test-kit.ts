@@ -1,6 +1,7 @@
 /**
- * Drill: a simulated ensemble controlled by a test. Only the faults that the test injects occur,
- * and all checkers are active. Scripts and scenarios are built on it.
+ * Drill: a simulated ensemble controlled by a test. No faults occur except those that the test
+ * injects. The simulation's correctness checks all run as usual. Scripted test scenarios are built
+ * on this class.
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
- * Identifies simulated servers that cannot rejoin the ensemble without help. A server cannot rejoin
- * if none of the addresses that it knows leads to a server that is still in contact with the
- * ensemble. This can happen when members change their addresses while a server is down.
+ * Identifies simulated servers that cannot rejoin the ensemble without help. This can happen when
+ * members change their addresses while a server is down. After its restart, that server knows only
+ * outdated addresses, so it cannot reach any server that is in contact with the ensemble.
  */
 
 import type { Peer } from '../peer/peer.ts';

@@ -1,7 +1,8 @@
 /**
- * Safety rules and mutations that break them. Each mutation replaces one fragment of the compiled
- * code, so that production code needs no test switch, and names the property that the simulation
- * must report. An undetected mutation means that a checker is ineffective.
+ * Defines deliberate bugs (mutations) that test whether the simulation detects violations of the
+ * safety rules. Each mutation replaces one fragment of the compiled code, so production code needs
+ * no test switches. Each also names the violation that the simulation must report. If a mutation
+ * goes undetected, one of the checkers is ineffective.
  */
 
 export interface Mutation {

@@ -1,4 +1,7 @@
-/** Plans for scenarios and tests. The quiet plan has three voters and no faults. */
+/**
+ * Provides predefined simulation settings (plans) for tests and scripted scenarios. The basic plan,
+ * called the quiet plan, has three voters and no faults.
+ */
 
 import { Prng } from '@zabra/protocol';
 import { MAJORITIES } from './world/hierarchy.ts';

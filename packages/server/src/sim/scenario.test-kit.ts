@@ -4,10 +4,10 @@
  * same text with the actual output. Only the faults in the script occur, and all checkers are
  * active.
  *
- *   ensemble N SID...      starts N voters, the listed ones undeclared like Apache servers;
- *                          waits for a serving leader
+ *   ensemble N SID...      starts N voters and waits for a serving leader; the listed servers
+ *                          appear to the others as Apache ZooKeeper servers
  *   servers N              creates N stopped voters without checkers; histories may differ
- *   alone SID              starts it without server lines; the next start has them again
+ *   alone SID              starts the server in standalone mode, for this start only
  *   settle                 waits until all running servers serve the same state
  *   wait MS                advances simulated time
  *   create PATH DATA SID   writes through that server; gives up after the session timeout
@@ -18,10 +18,10 @@
  *   wipe SID               cuts the power and erases the volume
  *   as-backup SID          stops the process and keeps only Apache's files, as a backup does
  *   isolate SID | heal     partitions a server from the others; ends all partitions
- *   slow-disk SID MS       sets the duration of its syncs
+ *   slow-disk SID MS       sets the duration of the server's disk syncs
  *   state                  prints the status of every server
- *   said SID TEXT          prints whether its log contains that text
- *   kept SID               lists the files of a replaced history
+ *   said SID TEXT          prints whether the server has logged that text
+ *   kept SID               lists the old data files that the server kept when its data was replaced
  *
  * Modeled on etcd raft's data-driven tests.
  */

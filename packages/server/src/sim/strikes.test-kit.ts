@@ -1,9 +1,11 @@
 /**
- * Runs a scenario with a fault injected at different points. A first run without faults counts the
- * packets and disk requests of the target server. The scenario is then repeated for each kind of
- * fault at up to 8 of those points, or up to 1000 with ZABRA_NIGHT=1. Each time, the ensemble must
- * converge, accept writes, and have the same state after a power failure, which shows that memory
- * matched the disk. All checkers are active.
+ * Repeats a test scenario many times, each time injecting a fault at a different moment. A first
+ * run without faults counts the packets and disk requests of the target server; each of them is a
+ * possible moment. Every kind of fault is then tried at up to 8 moments (up to 1000 with
+ * ZABRA_NIGHT=1).
+ *
+ * After each fault, the ensemble must converge and accept writes. The test then cuts the power of
+ * all servers and checks that they restart with the same state. All checkers are active throughout.
  */
 
 import assert from 'node:assert/strict';

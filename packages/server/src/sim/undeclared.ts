@@ -1,7 +1,8 @@
 /**
- * Simulates Apache servers by disguising Zabra members. Zabra members recognize each other by extra
- * bytes in their packets, called declarations (`zab/declaration`). This code erases those bytes in
- * both directions, so that each end treats the other as an Apache server.
+ * Makes a simulated Zabra server appear to be an Apache ZooKeeper server, for tests of mixed
+ * ensembles. Zabra servers recognize each other by extra bytes in their packets
+ * (`zab/declaration`). This code erases those bytes in both directions, so that each end of a
+ * connection treats the other as an Apache server.
  */
 
 import { bytesEqual, JuteWriter } from '@zabra/protocol';

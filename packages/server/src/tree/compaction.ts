@@ -1,8 +1,9 @@
 /**
- * Compaction: makes one pass that moves znodes out of mostly empty memory chunks (`slabs`). A chunk
- * holds records of only one size. Once a chunk is empty, its memory can be used for znodes of any
- * size (ADR 33). A moved znode gets a new address (ref) and is otherwise unchanged. The pass pauses
- * while a snapshot or another reader is using a past state of the tree.
+ * Compaction: defragments the memory that holds the znodes. That memory is divided into chunks
+ * (`slabs`), each of which holds records of one size. One pass moves the znodes out of mostly empty
+ * chunks, so that the memory can be reused for znodes of any size (ADR 33). Moving a znode changes
+ * only its address. The pass pauses while a snapshot or another reader is using a past state of the
+ * tree.
  */
 
 import type { PathHash } from './path-hash.ts';

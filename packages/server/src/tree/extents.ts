@@ -1,6 +1,7 @@
 /**
- * Extents: stores byte strings that are too long for a block of the `slabs` allocator. Each such
- * string, called an extent, has a buffer of exactly its size and an id that fits in a znode record.
+ * Extents: stores paths and znode data that are too long for the allocator of small records
+ * (`slabs`). Each such value gets its own buffer of exactly the right size, called an extent.
+ * Records refer to an extent by its id.
  *
  * Older versions of a znode record are kept for snapshots in progress. Several versions may share
  * one extent, so extents are reference-counted.

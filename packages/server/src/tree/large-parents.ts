@@ -1,8 +1,8 @@
 /**
- * LargeParents: tracks the znodes whose child list is long or whose sequence counter is high. The
- * server can then warn that a limit is near, without walking the tree. Znode records have no field
- * for the size of a child list. This class therefore measures a list once, as soon as the list may
- * be long. After that, it updates the size whenever a child is added or removed.
+ * LargeParents: tracks the znodes that have a very long child list or a high sequence counter, so
+ * that the server can warn about approaching limits without walking the tree. The size of a child
+ * list in bytes is not stored in the znode. This class computes that size once, when a znode has
+ * enough children to matter, and then updates it whenever a child is added or removed.
  */
 
 /**

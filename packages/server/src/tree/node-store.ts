@@ -2,8 +2,8 @@
  * NodeStore: stores all znodes by path. It combines the znode records, the path index, and the old
  * versions that are kept for snapshot readers (`retention`). Reading a znode allocates no object,
  * and a path is looked up directly in the request's bytes. A `ref` is the address of a znode's
- * record, and is valid until the znode is deleted or moved. `DataTree` implements the transactions,
- * and is the only caller of the methods in the section "Changes" of this file.
+ * record, and is valid until the znode is deleted or moved. Only `DataTree`, which applies
+ * transactions, calls the methods that modify znodes.
  *
  * Paths are stored as UTF-8. The root's path is the empty string, and "/" is an alias for it.
  *

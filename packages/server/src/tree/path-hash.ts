@@ -2,10 +2,9 @@
  * PathHash: the hash function of the path index. Its seed is secret, so clients cannot choose
  * colliding paths that would make lookups linear.
  *
- * Each step of the hash consumes two bytes of the path and performs a multiplication. Four bytes
- * per step would be unsafe. Flipping the highest of the 32 input bits would change the product in
- * the same way for every seed. A client could choose the next four bytes to cancel that change, and
- * so produce a collision.
+ * The hash consumes two bytes of the path per multiplication. Consuming four bytes would allow
+ * collisions that work for every seed: flipping the highest input bit would always change the
+ * product in the same way, and the next four bytes could cancel that change.
  *
  * Using two bytes per step costs 5 ns for a 30-byte path. For comparison, a lookup among a million
  * znodes takes at least 250 ns.

@@ -14,8 +14,8 @@
  * The memory that is retained for the oldest reader has a limit. If the limit is exceeded, that
  * reader fails.
  *
- * A reader of epoch S sees the newest version of a record that has an epoch of at most S. If there
- * is no such version, the record and its descendants did not exist for that reader.
+ * A reader that was opened in epoch S sees the newest version of each record from epoch S or
+ * earlier. If a record has no such version, the reader skips the record and its descendants.
  *
  * Invariants:
  * - A retired record stores its retirement epoch in place of the content checksum.

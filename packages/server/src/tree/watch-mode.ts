@@ -1,8 +1,8 @@
 /**
- * Defines the watch modes. Each mode is one bit, so all of a connection's watches on a path fit in
- * one number. ZooKeeper has a table of data watches and a table of child watches, and the mode
- * determines which table holds a watch (client-protocol.md 11.1). exists and getData set watches of
- * the same mode. A persistent watch is in both tables.
+ * Defines the kinds of watch (modes) as bits, so that one number can hold all of a connection's
+ * watches on a path. ZooKeeper distinguishes data watches from child watches
+ * (client-protocol.md 11.1). Both `exists` and `getData` set a data watch. A persistent watch
+ * counts as both a data watch and a child watch.
  */
 
 import { WatcherType } from '@zabra/protocol';

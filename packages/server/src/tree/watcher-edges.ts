@@ -1,14 +1,14 @@
 /**
- * WatcherEdges: stores the watches of one watcher in a hash table that is keyed by path and held in
- * one typed array. Each entry is an edge, a number that identifies a (path, watcher) pair. The
- * table uses open addressing with linear probing and backward-shift deletion, and grows by a
- * quarter. Paths are stored elsewhere, so a watch costs one word here plus the table's free slots.
+ * WatcherEdges: stores the watches of one connection (a watcher) in a hash table that is keyed by
+ * path. Each entry is a number that identifies one (path, watcher) pair, and is called an edge. The
+ * paths themselves are stored elsewhere, so an entry takes only one word of a typed array. The
+ * table uses open addressing with linear probing and backward-shift deletion, and grows by 25% at a
+ * time.
  *
- * Each table has its own hash salt, so that tables order the same paths differently. Without the
- * salt, all tables would have the same slot order. Removing a watcher frees its paths in that
- * order. A new watcher that reuses the freed paths could then insert them in slot order too. The
- * entries would then form one long cluster, and insertion would take quadratic time. Rust's hash
- * maps once had this problem.
+ * Each table has its own hash salt, which prevents quadratic insertion time. When a watcher is
+ * removed, its paths are freed in the slot order of its table, and a new watcher may reuse them in
+ * that order. If both tables used the same hash, the new entries would form one long cluster.
+ * Rust's hash maps once had this problem.
  *
  * Invariants: an edge's path determines its home slot, where probing starts. No slot between the
  * home slot and the edge's actual slot is empty (0). At least a quarter of the slots are empty.

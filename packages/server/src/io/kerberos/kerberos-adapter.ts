@@ -1,9 +1,8 @@
 /**
  * KerberosAdapter performs SASL GSSAPI exchanges (RFC 4752) with clients and between servers, as
  * ZooKeeper does. The two sides first establish a GSSAPI security context. The accepting side then
- * sends a wrapped message with the offer "no security layer". The initiating side confirms that
- * offer. Incoming tickets are validated with the keytab; tickets for outgoing logins come from the
- * KDC.
+ * offers to continue without a SASL security layer, and the initiating side confirms this choice.
+ * Incoming tickets are validated with the keytab; tickets for outgoing logins come from the KDC.
  */
 
 import type { KerberosLogin } from '../../config/jaas-sections.ts';

@@ -7,11 +7,11 @@
  *
  * `beat` counts the heartbeats. The interface `Holder` describes the other fields.
  *
- * A process acquires, renews or releases the directory by renaming that file. If several processes
- * rename the file at once, only one rename succeeds. This holds even on a network file system,
- * regardless of caches and clocks. Only one of the processes therefore gets the directory. The
- * holder also renames the file periodically, as a heartbeat. If another process has taken the
- * directory, that rename fails, and the old holder learns of the loss.
+ * A process acquires, renews or releases the lock on the directory by renaming that file. If
+ * several processes try at once, only one rename succeeds, even on a network file system with stale
+ * caches or unsynchronized clocks. The holder also renames the file periodically, as a heartbeat.
+ * If such a rename fails because another process has renamed the file, the holder knows that it has
+ * lost the lock.
  */
 
 import { randomUUID } from 'node:crypto';

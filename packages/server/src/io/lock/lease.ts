@@ -1,8 +1,8 @@
 /**
- * Lease keeps the lock on a data directory while the directory is in use. Each heartbeat renames
- * the lock's marker file. The lease is valid for a fixed time after each heartbeat. A competing
- * process watches the marker file for longer than that time. If the file's name has not changed,
- * the competing process takes the lock.
+ * Lease keeps the lock on a data directory alive by renaming a marker file periodically, as a
+ * heartbeat. Each heartbeat extends the lease by a fixed time. A process that wants the lock
+ * watches the marker file for longer than that time, and takes the lock only if the name has not
+ * changed.
  *
  * A holder that is stalled or cut off from the disk misses heartbeats, so it may lose the lock.
  * Such a holder must renew its lease before it writes again. To enforce this, `check` is called

@@ -1,9 +1,8 @@
 /**
- * Connection pairs one socket with the `Output` object in which the server's state machine queues
- * data for that socket. Connection sends the queued data in one write per event loop turn, and acts
- * on the flags of the `Output`, such as a request to close the socket. It reports received bytes,
- * drain events and close events. It does not interpret the bytes, and knows nothing about listening
- * or dialing.
+ * Connection transfers data between one socket and the server's state machine. The state machine
+ * queues outgoing data in an `Output` object, and Connection sends that data in one write per event
+ * loop turn. Connection also closes the socket on request, and reports received bytes, drain events
+ * and close events. It does not interpret the bytes, and does not accept or open connections.
  *
  * A plain TCP socket reads into one buffer shared by all connections (`onread`). Sharing the buffer
  * halves the CPU time of a small request. Other kinds of streams allocate their own buffers.

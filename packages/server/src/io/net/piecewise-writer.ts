@@ -1,7 +1,8 @@
 /**
- * Writes to a TLS socket in pieces. Node keeps a buffer of the size of a TLS socket's largest
- * write until the socket closes. Without this, each client that has once read a large znode would
- * occupy that much memory. Small pieces cost CPU time, so they shrink as sockets get more numerous.
+ * Splits large writes to a TLS socket into smaller pieces, to save memory. For each TLS socket,
+ * Node keeps a buffer as large as the largest write so far, until the socket closes. Without
+ * splitting, every client that had read a large znode would keep a large buffer allocated. Smaller
+ * pieces cost more CPU time, so the piece size is reduced only when many sockets are open.
  */
 
 import { Writable } from 'node:stream';

@@ -1,7 +1,8 @@
 /**
- * Checks the constraints in CA certificates. This check applies to the certificates that OpenSSL
- * did not validate during the TLS handshake. Only the common constraints are evaluated. A path with
- * any other constraint, such as a name constraint, is rejected.
+ * Checks that the CA certificates in a client's certificate chain are allowed to issue that chain.
+ * CA certificates that OpenSSL already validated during the TLS handshake are skipped. Only the
+ * common constraints are evaluated. A path with any other constraint, such as a name constraint, is
+ * rejected.
  */
 
 import type { X509Certificate } from 'node:crypto';

@@ -8,10 +8,10 @@
  *   early if the issuers are out of order. It also continues into the truststore, and loops forever
  *   if the truststore has a cycle.
  *
- * This module prefers `getPeerCertificate(true)`. It uses that method's result only if the result
- * is certain to contain the peer's complete path to a trusted CA. In all other cases, the module
- * calls `getPeerX509Certificate`. To limit the leak, it makes that call only once for each
- * combination of peer certificate and truststore.
+ * This module uses the result of `getPeerCertificate(true)` whenever that result is certain to
+ * contain the peer's complete path to a trusted CA. Otherwise, it calls `getPeerX509Certificate`.
+ * To limit the leak, it makes that call only once for each combination of peer certificate and
+ * truststore.
  */
 
 import { createHash, X509Certificate } from 'node:crypto';

@@ -1,6 +1,8 @@
 /**
- * Certificates whose revocation data is valid, or faulty in one way. The unit test checks the
- * verdict and its reason; the admission table presents the same certificates to Apache's servers.
+ * Defines test cases for certificate revocation. Each case is a certificate whose revocation data
+ * is either valid or has exactly one defect. The unit test checks whether Zabra accepts each
+ * certificate, and for what reason. Another test presents the same certificates to Apache ZooKeeper
+ * for comparison.
  */
 
 import {

@@ -1,4 +1,7 @@
-/** A server with TLS on its client port, and clients for it, for the tests of this module. */
+/**
+ * Provides a fixture for the TLS tests: a server with TLS on its client port, and clients that
+ * connect to it.
+ */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

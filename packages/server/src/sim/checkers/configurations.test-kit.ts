@@ -1,4 +1,6 @@
-/** The initial configuration for tests of the checkers. */
+/**
+ * Provides the initial ensemble configuration for the unit tests of the simulation's checkers.
+ */
 
 import { Configurations } from './configurations.ts';
 

@@ -1,12 +1,13 @@
 /**
- * Computes the history that a server would find on its disk if it lost power now. This history
- * consists of the logged transactions, the zxid of the newest snapshot, and the accepted and
- * current epochs. A parser that is independent of the server reads the durable bytes. The parser
- * reads incrementally as disk requests complete, and reads everything again after each crash. The
- * formats are in storage-and-config.md 3, 5 and 12.2.
+ * Determines which data a simulated server would find on its disk if it lost power now: the logged
+ * transactions, the zxid of the newest snapshot, and the accepted and current epochs. The files are
+ * read by a parser that shares no code with the server. It reads incrementally as disk requests
+ * complete, and reads everything again after each crash. The formats are in
+ * storage-and-config.md 3, 5 and 12.2.
  *
- * A truncation or a snapshot installation counts as done as soon as it is recorded in
- * `zabra.intent`. The reason is that the server would complete the operation at its next start.
+ * A log truncation or a snapshot installation counts as done as soon as the server has recorded its
+ * plan in the file `zabra.intent`, because the server would complete the operation at its next
+ * start.
  */
 
 import { adler32, utf8Decode, zxidFromHex } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * The ledger records every transaction seen on a disk or on the network. It infers the commit order
- * from the transactions that servers have applied while serving clients. It checks these properties
- * of the transaction sequence:
+ * Ledger: records every transaction that appears on a disk or on the network during a simulation
+ * run. It infers the commit order from the transactions that servers have applied while serving
+ * clients. It checks these properties of the transaction sequence:
  * - Each zxid identifies only one transaction.
  * - The sequence has no gaps or duplicates.
  * - The digests match on all servers.

@@ -1,4 +1,6 @@
-/** Transactions as bytes, for tests of the checkers. */
+/**
+ * Builds encoded transactions for the unit tests of the simulation's checkers.
+ */
 
 import {
   JuteWriter,

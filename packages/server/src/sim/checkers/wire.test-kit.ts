@@ -1,4 +1,7 @@
-/** A leader and a learner with disks on one connection, for tests of the packet checks. */
+/**
+ * Provides a fixture for testing the checker of quorum packets: a leader and a learner, each with a
+ * disk, joined by one connection.
+ */
 
 import {
   JuteWriter,

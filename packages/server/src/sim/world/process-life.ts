@@ -1,9 +1,10 @@
 /**
  * Simulates one server process from start to end. It drives the server's state machine as `io/loop`
- * does in production. Input waits in an inbox until the next event loop turn. A turn takes
- * simulated time, during which more input can arrive. After the turn, this driver executes the
- * outputs that the state machine has queued in `ready`. Once the process has ended, the state
- * machine receives no input and its output is discarded. This driver works with any state machine.
+ * does in production. Input is queued until the next iteration of the simulated event loop. An
+ * iteration takes simulated time, during which more input can arrive. After each iteration, this
+ * driver performs the I/O that the state machine has requested. Once the process has ended, the
+ * state machine receives no input and its output is discarded. This driver works with any state
+ * machine.
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
  * Simulates the dynamic configuration files that a server stores next to its zoo.cfg. Each request
  * takes some time and is then atomic and durable, like a file that is written, synced and renamed.
- * In a crash or power failure, the first N pending requests take effect (N may be 0), and all later
- * requests are lost.
+ * Requests take effect in order. A crash or power failure may occur at any point in the queue of
+ * pending requests, and the requests after that point are lost.
  */
 
 import type { Prng } from '@zabra/protocol';
