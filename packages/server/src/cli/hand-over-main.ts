@@ -61,7 +61,7 @@ async function move(
     if (now !== null && (now === 'leader') === isTo) return `${address} is now ${now}`;
     const wanted = isTo ? 'lead' : 'follow';
     const found = now ?? 'without a role';
-    await deadline.pause(`${address} to ${wanted}: it is ${found}; see its log for the reason`);
+    await deadline.pause(`${address} to ${wanted} (it is still ${found}; see its log)`);
     if (performance.now() < askAgainMs) continue;
     await ask(word);
     askAgainMs += ASK_AGAIN_MS;

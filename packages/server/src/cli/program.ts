@@ -132,8 +132,8 @@ function addServers(program: Command): void {
     .description('Run a local ensemble and show its state. Ctrl-C stops it and keeps its data.')
     .option(
       '--base-port <port>',
-      'First client port. Quorum ports start at this port + 100, election ports at + 200, and ' +
-        'health ports at + 1000',
+      'Client port of the first server. Its quorum, election and health ports are higher by ' +
+        '100, 200 and 1000',
       '2181',
     )
     .option('--data <directory>', 'Directory for data and logs', './data')
@@ -224,8 +224,8 @@ function addRepairs(program: Command): void {
     .option('--backup <directory>', 'Copy the data files to this directory before recovery')
     .option(
       '--kept <directory>',
-      'Instead of recovering, export the data that this server saved when a leader overwrote ' +
-        'it. The files are written to the given directory',
+      'Instead of recovering, export old data to this directory. A server saves its old data ' +
+        "before a leader's data overwrites it",
     )
     .option(
       '--yes <confirmation>',

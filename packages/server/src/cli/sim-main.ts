@@ -65,8 +65,8 @@ function describeFailure({ seed, failure, plan }: RunResult): string {
     `  ${failure?.message}`,
     `  ${plan.voterCount} voters, ${plan.observerCount} observers, tick ${plan.tickTimeMs} ms` +
       (plan.hierarchy.groups.length > 0 ? `, ${plan.hierarchy.groups.length} groups` : '') +
-      (plan.changes.everyUs > 0 ? `, ${plan.changes.spareCount} spares, changing` : ''),
-    `  again: npm run sim -- --seed ${seed}${plan.faults.damage > 0 ? ' --damage' : ''} --trace`,
+      (plan.changes.everyUs > 0 ? `, ${plan.changes.spareCount} spares, with reconfigs` : ''),
+    `  rerun: npm run sim -- --seed ${seed}${plan.faults.damage > 0 ? ' --damage' : ''} --trace`,
   ];
   return `${lines.join('\n')}\n`;
 }
@@ -83,7 +83,7 @@ function describeTotal(total: RunCounts, seedCount: number, tookMs: number): str
     `  lost packets  ${total.lostPackets} on ${total.connections} connections`,
     `  torn writes   ${total.tornWrites} (${total.lostWrites} lost, ` +
       `${total.failedSyncs} syncs failed)`,
-    `  disk damage   ${total.damagedFiles} (${total.scrubFaults} found by the scrub, ` +
+    `  disk damage   ${total.damagedFiles} (${total.scrubFaults} found by background checks, ` +
       `${total.repairs} repairs)`,
     `  client ops    ${operations} (${perSecond} a second), ${total.watchEvents} watch events`,
     `  sessions      ${total.sessions} (${total.expiredSessions} expired, ` +

@@ -1,7 +1,6 @@
 /**
- * Makes a server's files appear to end at a chosen zxid or time. The server's startup code then
- * loads the state as of that point. The files are not changed. Instead, the startup code uses a
- * file reader that hides the later transactions.
+ * Loads a server's data as it was at a chosen zxid or time, without changing any file. To do so, it
+ * gives the server's startup code a file reader that hides all later transactions.
  *
  * The reader also hides `zabra.watermark`, the file that records how far the log was synced. If the
  * startup code saw that file, it would report the hidden transactions as lost.

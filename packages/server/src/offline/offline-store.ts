@@ -1,6 +1,7 @@
 /**
- * OfflineStore: lets an offline command read a server's files. It uses the server's own recovery
- * code, so a command's report about a directory matches the server's behaviour at its next start.
+ * Loads a server's files for commands that work without a running server, such as `zabra doctor`.
+ * It uses the server's own recovery code, so these commands see the same data that the server would
+ * load at its next start.
  */
 
 import { Prng, ZXID_NONE } from '@zabra/protocol';

@@ -1,4 +1,4 @@
-/** Reports on standard error how much a long-running offline command has read. */
+/** Reports progress on standard error while a command reads large snapshots and logs. */
 
 import process from 'node:process';
 import { sizeText } from '../host/amount-text.ts';

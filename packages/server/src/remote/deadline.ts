@@ -1,8 +1,7 @@
 /**
- * Deadline enforces the overall time limit of a command, with one abort signal for all of its
- * waits. Polling loops use this class to pause between attempts, and the pauses grow longer. During
- * a long wait, the class periodically prints the condition that the command is waiting for. The
- * timeout error names the same condition.
+ * Enforces the overall time limit of a command, with one abort signal for all of its waits. It also
+ * provides the pauses for polling loops, with backoff. During a long wait, it periodically prints
+ * what the command is waiting for. The timeout error includes the same description.
  */
 
 import process from 'node:process';

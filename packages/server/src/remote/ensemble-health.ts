@@ -1,4 +1,7 @@
-/** Detects problems in the reported states of an ensemble's members. The functions do no I/O. */
+/**
+ * Finds problems for `zabra status` in the states that an ensemble's members report, such as a
+ * missing leader or a full disk. The functions do no I/O.
+ */
 
 import { counterOf, epochOf } from '@zabra/protocol';
 import { counted, sizeText } from '../host/amount-text.ts';
@@ -34,7 +37,7 @@ export function evaluate(states: readonly MemberState[]): Evaluation {
     const { diskFreeBytes, dataBytes, nonVotingCount = 0 } = state;
     if (nonVotingCount > 0) {
       const followers = `${counted(nonVotingCount, 'follower')} without a vote`;
-      faults.push(`${address} has ${followers}. Add them to the members, or stop them`);
+      faults.push(`${address} has ${followers}. Add them to the ensemble, or stop them`);
     }
     const wanted = Math.max(DISK_BYTES_MIN, DISK_FACTOR * (dataBytes ?? 0));
     if (diskFreeBytes !== null && diskFreeBytes < wanted) {
@@ -99,8 +102,8 @@ function checkLimits(states: readonly MemberState[]): Pick<Evaluation, 'faults' 
   const warnings: string[] = [];
   if (sequence.ratio >= WARNING_RATIO) {
     (sequence.ratio >= SEQUENCE_FAULT_RATIO ? faults : warnings).push(
-      `A sequence counter is at ${sequence.percent} of 2147483647, where sequential creates ` +
-        `fail; the log of ${sequence.address} names the znode`,
+      `A sequence counter is at ${sequence.percent} of 2147483647. At that limit, sequential ` +
+        `creates fail; the log of ${sequence.address} names the znode`,
     );
   }
   if (list.ratio >= WARNING_RATIO) {
@@ -136,7 +139,7 @@ function uncheckedOf(state: MemberState, isCompared: boolean): string[] {
       state.watchCount === null ? 'mntr is not allowed, or has failed' : 'its version is too old';
     parts.push(`damage on ${address}: ${isZabra ? silent : "Apache's servers do not report it"}`);
   } else if (integrity.scrubState !== 1) {
-    const why = integrity.scrubState === 0 ? 'is off' : 'cannot read some files';
+    const why = integrity.scrubState === 0 ? '(file check) is off' : 'cannot read some files';
     parts.push(`the files of ${address}: the scrub ${why}`);
   } else if (integrity.scrubPassCount === 0) {
     parts.push(`the files of ${address}: the scrub has not completed a pass yet`);

@@ -1,7 +1,7 @@
 /**
- * EnsembleView: gives a command access to a running ensemble. It reads and changes the committed
- * configuration through a session, and queries each member with `srvr`, which opens no session. No
- * call waits beyond the command's deadline.
+ * Lets a command inspect and change the membership of a running ensemble. It reads and changes the
+ * configuration through a client session, and queries the state of each member with the four-letter
+ * word `srvr`. All calls respect the command's time limit.
  */
 
 import type { ZooKeeperClient } from '@zabra/client';

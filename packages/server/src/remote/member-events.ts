@@ -18,5 +18,5 @@ export async function askEvents(
   const answer = await askWord(host, port, 'evnt', ASK_MS_MAX, tls);
   if (answer.startsWith('{"events":[')) return JSON.parse(answer).events;
   if (answer.includes('not in the whitelist')) return 'add evnt to its 4lw.commands.whitelist';
-  return 'events need a release of Zabra that supports the four-letter word evnt';
+  return 'it does not support evnt, the four-letter word of Zabra that lists events';
 }

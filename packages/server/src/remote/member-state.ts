@@ -201,7 +201,7 @@ function roomOf(facts: ReadonlyMap<string, string>): Room | null {
 }
 
 function whyNotServing(integrity: Integrity | null): string {
-  if (integrity === null) return 'it has no leader, or waits for a repair; see its log';
+  if (integrity === null) return 'it has no leader, or is waiting for a repair; see its log';
   if (integrity.isDamaged) return 'its data is damaged, and it waits for a leader to repair it';
   return integrity.isDiverged ? "its data may differ from other members' data" : 'it has no leader';
 }

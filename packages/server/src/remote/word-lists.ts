@@ -1,4 +1,7 @@
-/** Parses the replies to `cons`, `dump` and `wchc`, which are the same for Apache and Zabra. */
+/**
+ * Parses the replies to the four-letter words `cons`, `dump` and `wchc`. Apache and Zabra servers
+ * use the same formats.
+ */
 
 export interface OpenConnection {
   readonly id: string;

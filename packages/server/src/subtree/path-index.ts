@@ -1,6 +1,7 @@
 /**
- * PathIndex: assigns a number to each path of a tree, and stores a few numeric fields for each
- * path. It uses about 50 bytes per znode, outside the JavaScript heap. The root has the number 0.
+ * A compact index of the paths in an export file that is being read. It assigns a number to each
+ * path (0 for the root), and stores a few numeric fields per path. It uses about 50 bytes per
+ * znode, outside the JavaScript heap.
  */
 
 import { crc32 } from '@zabra/protocol';

@@ -1,10 +1,10 @@
 /**
- * Copies a subtree by writing only the differences between source and target. If a copy is
- * interrupted, you can therefore resume it by running it again.
+ * Copies a subtree by writing only the differences between source and target. An interrupted copy
+ * can therefore be resumed by running it again. Ephemerals are skipped, because they belong to
+ * sessions.
  *
- * A znode's ACL may forbid the creation of children. For a znode with a restrictive ACL, the
- * children are therefore copied first. The znode's own ACL and data are set afterwards. Ephemerals
- * are skipped, because they belong to sessions.
+ * A restrictive ACL could prevent the copy from creating a znode's children. Such a znode therefore
+ * gets its final ACL and its data only after its children have been copied.
  */
 
 import { type Acl, OPEN_ACL_UNSAFE } from '@zabra/client';

@@ -1,7 +1,7 @@
 /**
- * Holds the znodes that were read from a YAML export file. Their data and ACLs are moved to a
- * temporary file once they exceed a few MiB (see `spool.ts`), so memory use depends only on the
- * number of znodes. The export file may list a path without listing the path's ancestors.
+ * Holds the znodes that were read from a file of `zabra tree export`. The file may list a path
+ * without listing its ancestors. Data and ACLs are moved to a temporary file once they exceed a few
+ * MiB (see `spool.ts`), so memory use depends only on the number of znodes.
  */
 
 import { OPEN_ACL_UNSAFE } from '@zabra/client';
@@ -124,7 +124,7 @@ function recordOf(value: Value): Buffer {
   if (typeof data !== 'string') {
     throw new Error('the data is a list or a map. Put it in quotes, or after "|"');
   }
-  if (/\p{Cs}/u.test(data)) throw new Error('the data has half of a surrogate pair');
+  if (/\p{Cs}/u.test(data)) throw new Error('the data has an unpaired UTF-16 surrogate');
   return Buffer.from(head + data);
 }
 

@@ -1,5 +1,7 @@
 /**
- * Parses export entries in any style of YAML, such as files written by hand or by earlier releases.
+ * Parses the entries of a `zabra tree export` file with a full YAML library. This is needed for
+ * entries that the fast parser in `entry-text.ts` cannot read, such as those written by hand or by
+ * earlier releases.
  */
 
 import type { DocumentOptions, ParseOptions, SchemaOptions } from 'yaml';

@@ -1,10 +1,10 @@
 /**
- * Grades measured latencies as good, slow or bad, and describes them. To leave a margin for load,
- * the thresholds for "bad" are well below the latencies at which a server warns or times out.
+ * Grades the latencies that `zabra check perf` measures as good, slow or bad. To leave a margin for
+ * load, the thresholds for "bad" are well below the latencies at which a server warns or times out.
  * - A disk sync is bad if it takes 100 ms or more. A server warns at one second
- * (`fsync.warningthresholdms`).
+ *   (`fsync.warningthresholdms`).
  * - A network round trip is bad if it takes half a tick or more. A server disconnects a member that
- * is silent for `syncLimit` ticks.
+ *   is silent for `syncLimit` ticks.
  */
 
 import type { Waits } from './measuring.ts';

@@ -1,4 +1,4 @@
-/** Creates a separate configuration and data directories for each test of the doctor. */
+/** Creates a separate configuration and data directories for each test of `zabra doctor`. */
 
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';

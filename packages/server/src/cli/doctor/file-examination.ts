@@ -1,10 +1,10 @@
 /**
- * Implements the `zabra doctor` check for damaged files. It covers old logs, old snapshots, the
- * epoch files and the watermark file. The watermark file records how far the log is known to be
- * synced.
+ * Checks for damaged files, for `zabra doctor`. It covers the files whose damage a server may not
+ * notice at startup: old logs, old snapshots, the epoch files, and `zabra.watermark`, which records
+ * how far the log was synced.
  *
- * A server can start without noticing such damage, so these files need a check of their own. An
- * Apache server can leave incomplete files when it is killed. Those files do not count as damage.
+ * An Apache server can leave incomplete files when it is killed. Those files do not count as
+ * damage.
  */
 
 import { epochOf, makeZxid, ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';
@@ -90,7 +90,7 @@ export class FileExamination {
     if (fault === null || this.#reader.sizeBytes(directory, name) < 0) return;
     const repair =
       this.#options.scrubIntervalMs > 0
-        ? "A running Zabra server's background file check (scrub) moves such a file aside"
+        ? 'A running Zabra server checks its files in the background and sets damaged ones aside'
         : 'The background file check (scrub) is off, so the server will not repair this file';
     this.#findings.add('FILE-DAMAGED', `"${name}": ${fault}. ${repair}`);
   }

@@ -1,6 +1,6 @@
 /**
- * Tables of configurations and directories that are faulty in one way, and the check that runs the
- * doctor on one row.
+ * Supports table-driven tests of `zabra doctor`. Each row describes a faulty configuration or data
+ * directory. `checkRow` runs the doctor on it and checks that the expected problems are reported.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** Generates the table of findings in docs/migration.md. */
+/** Generates the table in docs/migration.md that lists everything `zabra doctor` can report. */
 
 import { FINDING_KINDS } from './findings.ts';
 

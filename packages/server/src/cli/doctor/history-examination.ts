@@ -1,7 +1,7 @@
 /**
- * Checks the snapshots and transaction logs with a dry run of the server's own recovery. Anything
- * that recovery would refuse, truncate, repair or skip is reported as a finding. The recovered
- * state is reported as well.
+ * Checks the snapshots and transaction logs for `zabra doctor`, with a dry run of the recovery that
+ * a server performs at startup. It reports anything that this recovery would refuse, truncate,
+ * repair or skip. It also describes the data that the server would load.
  */
 
 import { counterOf, EPOCH_MAX, epochOf, int64Hex, ZXID_MAX, zxidToHex } from '@zabra/protocol';
@@ -195,7 +195,7 @@ function examineRecovery(
     const first = zxidToHex(state.digestMismatchZxid);
     const count = counted(state.digestMismatchCount, 'transaction');
     const code = state.agreement.isMismatching ? 'LOG-DIGEST' : 'LOG-DIGEST-ENDED';
-    findings.add(code, `${count}, the first is 0x${first}`);
+    findings.add(code, `Digest mismatch in ${count}, the first is 0x${first}`);
   }
   const epoch = Math.max(storage.acceptedEpoch, epochOf(storage.lastLoggedZxid));
   if (epoch > EPOCH_HIGH) findings.add('EPOCH-HIGH', `acceptedEpoch is ${epoch}`);
@@ -211,14 +211,14 @@ function examineAgreement(
   const repairIf = (condition: string): string =>
     awaitsRepair ? `This member will repair the damage if ${condition}` : DOES_NOT_REPAIR;
   if (gap === null) {
-    const since = `No digest matches from transaction 0x${zxidToHex(mismatchingSinceZxid)} on`;
+    const since = `No digest matches from transaction 0x${zxidToHex(mismatchingSinceZxid)} onward`;
     findings.add(
       'HISTORY-DIVERGED',
       `${since}. ${repairIf('a Zabra leader detects the divergence')}`,
     );
     return;
   }
-  const between = `Between 0x${zxidToHex(gap.afterZxid)} and 0x${zxidToHex(gap.beforeZxid)}`;
+  const between = `Gap between 0x${zxidToHex(gap.afterZxid)} and 0x${zxidToHex(gap.beforeZxid)}`;
   findings.add('HISTORY-GAP', `${between}. ${repairIf('its leader has the missing transactions')}`);
 }
 

@@ -1,4 +1,7 @@
-/** Checks the host: directories and their owners, disk space, memory, ports and host names. */
+/**
+ * Checks the machine for `zabra doctor`: directories and their owners, disk space, memory, ports
+ * and host names.
+ */
 
 import { lookup } from 'node:dns/promises';
 import fs from 'node:fs';
@@ -118,7 +121,7 @@ export function examineDiskSpace(
     const stats = fs.statfsSync(directory);
     const free = stats.bavail * blockBytes(directory, stats);
     if (free >= wanted) continue;
-    const sentence = `"${directory}" has ${mebibytes(free)} left, expected ${mebibytes(wanted)}`;
+    const sentence = `"${directory}" has ${mebibytes(free)} free, but needs ${mebibytes(wanted)}`;
     findings.add('DISK-SPACE', sentence);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Checks whether the server would find the Kerberos library and the keys of the configured
- * principals. The KDC is not contacted.
+ * Checks the Kerberos setup for `zabra doctor`: whether the server would find the Kerberos library
+ * and the keys of the configured principals. The KDC is not contacted.
  */
 
 import type { ServerSettings } from '../../config/settings.ts';

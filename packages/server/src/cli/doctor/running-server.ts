@@ -1,8 +1,10 @@
 /**
- * RunningServer: detects whether a Zabra or Apache server is using the data directories. A Zabra
- * server is detected by the lock that it holds. An Apache server is detected by the PID file of
- * zkServer.sh. On Linux, an Apache server is also detected by the arguments and open files of its
- * process. The server's details come from the four-letter word `srvr`, which is always enabled.
+ * Detects whether a server is using the data directories:
+ * - A Zabra server is detected by the lock that it holds.
+ * - An Apache server is detected by the PID file of zkServer.sh or, on Linux, by the arguments and
+ *   open files of its process.
+ *
+ * The server's version and mode come from the four-letter word `srvr`, which is always enabled.
  */
 
 import fs from 'node:fs';

@@ -1,9 +1,11 @@
 /**
- * Plans a local ensemble: assigns ports, a zoo.cfg and directories to each server.
+ * Assigns ports, a zoo.cfg and directories to each server of the local ensemble that
+ * `zabra ensemble` runs.
  *
- * With base port b, server n uses b+n-1 (clients), b+100+n-1 (quorum), b+200+n-1 (election) and
- * b+1000+n-1 (health). The console uses b+1100. All ports listen only on the loopback address,
- * because there is no authentication.
+ * The first server accepts clients on the base port. Its quorum, election and health ports are
+ * higher by 100, 200 and 1000. Each further server adds 1 to these four ports. The web console uses
+ * the base port plus 1100. There is no authentication, so all ports listen only on the loopback
+ * address.
  */
 
 import fs from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Formats the state of the local ensemble: a table that is redrawn in place on a terminal, and one
- * line per change for other outputs. All functions are pure.
+ * Formats the state of the servers that `zabra ensemble` runs. A terminal gets a table that is
+ * redrawn in place. A pipe or a file gets one line per change. All functions are pure.
  */
 
 import { columns } from '../terminal/table.ts';

@@ -1,9 +1,9 @@
 /**
- * Copies a server's data files for `zabra recover`. There are two kinds of copies:
- * - Before a recovery changes anything, this code makes a durable backup of the current files.
- * - `zabra recover --kept` exports data that a leader has replaced. If the leader's data would
- *   overwrite client writes, a server first saves its old snapshots and logs under other names.
- *   This code copies the saved files into separate data directories.
+ * Copies a server's data files for `zabra recover`, for two purposes:
+ * - To back up the current files before a recovery changes anything.
+ * - To export old data for `zabra recover --kept`. When a leader's data is about to overwrite
+ *   client writes on a server, that server first saves its snapshots and logs under other names.
+ *   The export copies these files into separate data directories.
  *
  * A copy shares disk blocks with the original if the file system supports that.
  */

@@ -1,11 +1,11 @@
 /**
- * Finds the "match point" of an epoch for `zabra recover --merge`. The match point is the last
- * transaction in the history before the first transaction of that epoch.
+ * Finds the transaction that directly precedes the first transaction of an epoch, for
+ * `zabra recover --merge`. This transaction is called the epoch's "match point".
  *
- * A new leader may have discarded the last transactions of the previous epoch. The match point
- * therefore cannot be identified from zxids alone. However, it is the same on every member, so it
- * can be determined from the files of any member. With a wrong match point, the merge would drop
- * committed transactions or restore discarded transactions.
+ * Zxids alone do not identify the match point, because a new leader may have discarded the last
+ * transactions of the previous epoch. The match point is the same on every member, so the files of
+ * any member can reveal it. With a wrong match point, the merge would drop committed transactions
+ * or restore discarded ones.
  */
 
 import { counterOf, epochOf, makeZxid, ZXID_NONE } from '@zabra/protocol';

@@ -1,12 +1,11 @@
 /**
  * Plans `zabra recover --merge`, which combines the data directories of several members. The plan
- * states which member's history to follow, whether that history is complete, and which data will be
- * written.
+ * states which member's transaction history to use, whether that history is complete, and which
+ * data will be written.
  *
- * The plan chooses the most advanced history, as a leader election does. It then checks whether a
- * later transaction can have been committed. Every quorum includes at least one member that stored
- * a given committed transaction. The plan therefore looks for a quorum of members whose files prove
- * that they stored no later transaction. If such a quorum exists, the chosen history is complete.
+ * Like a leader election, the plan chooses the most up-to-date member. A later transaction could
+ * have been committed only if a quorum had stored it, and any two quorums overlap. The chosen
+ * history is therefore complete if the files of a quorum contain no later transaction.
  */
 
 import { EPOCH_MAX, makeZxid } from '@zabra/protocol';
@@ -38,7 +37,7 @@ export function planMerge(input: MergeInput) {
   const { sources, ensemble, options } = input;
   assertOneHistory(sources);
   const head = sources.reduce((best, one) => (isAfter(one.epoch, one.zxid, best) ? one : best));
-  if (head.zxid === 0) throw new Error('Cannot merge: none of the directories has a history');
+  if (head.zxid === 0) throw new Error('Cannot merge: no directory has any transactions');
   const epoch = ensemble === null ? null : newEpoch(input);
   const merged = mergeHistory(sources, head.zxid, options);
   const { losses, replay } = merged;
@@ -93,7 +92,7 @@ function whyUnrelated(one: MergeSource, other: MergeSource): string | null {
   const areNamed = one.historyId !== 0 && other.historyId !== 0;
   if (areNamed && one.historyId !== other.historyId) return 'their history IDs differ';
   if (predatesRecovery(one, other) || predatesRecovery(other, one)) {
-    return 'one was recovered after a loss of data, and the other has no later transaction';
+    return 'one was recovered after a loss of data, and the other has no transaction since then';
   }
   for (const [zxid, timeMs] of one.times) {
     if ((other.times.get(zxid) ?? timeMs) !== timeMs) return `they differ at ${hex(zxid)}`;
@@ -145,7 +144,7 @@ function whyEndUnknown({ sources, ensemble }: MergeInput, head: MergeSource): st
     else reasons.push(`the last zxid of member ${sid} is unknown`);
   }
   if (verifier.isQuorum((sid) => covered.includes(sid))) return null;
-  return `${doubt}. Only the logs of a quorum could rule that out, but ${reasons.join(', ')}`;
+  return `${doubt}. Ruling that out requires the logs of a quorum, but ${reasons.join(', ')}`;
 }
 
 export function mergePlanText(plan: MergePlan, backup: string): string {

@@ -1,8 +1,9 @@
 /**
- * Reads one data directory as an input of `zabra recover --merge`, without changing it. A dry run
- * of the server's startup determines the last zxid in the directory. If files are damaged, only a
- * lower and an upper bound of that zxid may be known. A scan of the log files then lists the
- * sequences of consecutive intact transactions.
+ * Reads one data directory as an input of `zabra recover --merge`, without changing it. It
+ * determines two things:
+ * - The last zxid, from a dry run of the server's startup. If files are damaged, only a lower and
+ *   an upper bound may be known.
+ * - The ranges of intact transactions, from a scan of the log files.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * A model for tests of merges: a history over several epochs, and the directories of three members
- * as the server's storage writes them. The first member has all of it. The others may lag, or have
- * stopped with a tail that was never committed.
+ * Builds test data for `zabra recover --merge`: a sequence of transactions over several epochs, and
+ * the data directories of three members. The first member has all the transactions. The other
+ * members may lag, or their logs may end with transactions that were never committed.
  */
 
 import fs from 'node:fs';

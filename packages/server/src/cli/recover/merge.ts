@@ -50,7 +50,7 @@ export async function merge(order: MergeOrder): Promise<void> {
   if (plan.losses.length > 0 && !order.acceptsLoss) {
     throw new Error(
       'Cannot merge without loss; nothing was changed. Name more directories or backups with ' +
-        '--merge, or add --accept-loss to keep the history shown',
+        '--merge, or add --accept-loss to accept the losses listed above',
     );
   }
   if (!(await order.confirm(plan.confirmation))) return;

@@ -177,9 +177,9 @@ class PathReplay {
       if (leg.proof === 'disputed' && !isConfirmed) {
         losses.push(`A member has transactions ${between} whose commit status is unknown`);
       } else if (!isConfirmed) {
-        notes.push(`No transaction seems to be missing ${between}, based on file order alone`);
+        notes.push(`No transaction seems to be missing ${between}, but no digest confirms this`);
       } else if (leg.proof !== 'likely') {
-        notes.push(`Digests show that no znode changed ${between}; they do not cover sessions`);
+        notes.push(`Digests show that no znode changed ${between}, but sessions may have`);
       }
     }
     return isComplete ? 'done' : 'stopped';

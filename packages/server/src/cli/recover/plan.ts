@@ -1,18 +1,18 @@
 /**
- * Plans the recovery from the permanent loss of a quorum. The plan states which data is kept, which
- * members remain, and the new epoch. Planning uses a dry run and changes nothing.
+ * Plans `zabra recover`, which restarts an ensemble from this server after the permanent loss of a
+ * quorum. The plan states which data is kept, which members remain, and the new epoch. Planning
+ * changes nothing.
  *
- * The lost members may hold transactions that this server lacks. Those transactions cannot silently
- * reappear after the recovery, for these reasons:
- * - The new epoch is higher than any epoch that the lost members can have seen. No old zxid is
- *   therefore reused. This server also accepts clients that had seen zxids beyond its old history.
- * - The new history starts with a snapshot, and the earlier log is removed. Without that log, this
- *   server cannot send a diff to a member that has the old history. Such a member receives a
- *   snapshot, which replaces its history completely.
- * - This server's currentEpoch is higher than that of every lost member. No lost member can
- *   therefore win an election against this server.
- * - Lost members that restart with the old server list cannot form their own quorum, provided that
- *   most of the lost members stay down.
+ * The lost members may hold transactions that this server lacks. If such a member returns, it
+ * cannot silently bring those transactions back:
+ * - The new epoch is higher than any epoch that the lost members can have seen. No zxid is
+ *   therefore reused, and no client is refused for having seen a higher zxid.
+ * - The recovery writes a snapshot and removes the old log. A returning member therefore cannot be
+ *   synchronized with a diff. It receives a snapshot, which replaces all of its data.
+ * - This server has the highest currentEpoch, so a returning member cannot win an election against
+ *   it.
+ * - Returning members with the old server list cannot form their own quorum, provided that most of
+ *   the lost members stay down.
  */
 
 import { EPOCH_MAX, epochOf, int64Hex, makeZxid, zxidToHex } from '@zabra/protocol';
@@ -124,10 +124,10 @@ export function planText(plan: RecoveryPlan, places: Places): string {
 }
 
 const WARNING = `Transactions that other members acknowledged after this zxid will be lost. Check
-every survivor first, and recover the one with the highest current epoch and, among those,
+every survivor first, and recover the one with the highest current epoch. In a tie, choose
 the highest zxid. Abandoned members must never start again with their current disks:
-a quorum of them would revive the old ensemble. All sessions are closed, with their
-ephemerals, because their clients may hold locks that are lost.
+a quorum of them would revive the old ensemble. All sessions are closed and their ephemerals
+are deleted, because clients may hold locks that the recovered data does not include.
 `;
 
 export function afterText({ survivor, ensemble }: RecoveryPlan, configFile: string): string {

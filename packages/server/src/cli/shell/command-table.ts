@@ -1,6 +1,6 @@
 /**
- * Lists all shell commands, and builds the usage text. A command without a `run` function changes
- * the state of the shell, and is implemented in `shell.ts`.
+ * Lists all commands of the shell (`zkCli.sh`), and builds the usage text. Commands that change the
+ * shell's own state, such as `connect`, have no `run` function here; `shell.ts` implements them.
  */
 
 import { ACL_COMMANDS } from './acl-commands.ts';

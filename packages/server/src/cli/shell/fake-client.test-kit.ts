@@ -1,7 +1,6 @@
 /**
- * A fake client for tests of the shell, with an in-memory tree, `world` permissions only, quota
- * usage and clocks that the test controls. It behaves like a server as far as the shell can
- * observe, and does not use the wire protocol.
+ * A fake ZooKeeper client for tests of the shell. It uses an in-memory tree instead of a server. It
+ * enforces only `world` ACLs. The test controls the quota usage and the clocks.
  */
 
 import type { WatchEvent, WatchEventType, ZooKeeperErrorCode } from '@zabra/client';

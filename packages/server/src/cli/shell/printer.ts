@@ -1,11 +1,13 @@
 /**
- * Printer: the shell's output. Results go to standard output, and notes and errors to standard
- * error (operations.md 4.1).
+ * Prints the output of the shell (`zkCli.sh`). Results go to standard output, and notes and errors
+ * to standard error (operations.md 4.1).
  *
- * ZK_CLI_COMPAT=3.4 selects the output format of ZooKeeper 3.4. The Kubernetes tutorial shows that
- * format, and older scripts parse it. In that format, the line for an event ends with the path.
- * Commands that read or write a znode also print the znode's stat on standard error. The variable
- * does not affect exit codes or how the session is closed.
+ * The environment variable ZK_CLI_COMPAT=3.4 selects the output format of ZooKeeper 3.4, which
+ * older scripts parse and the Kubernetes tutorial shows. That format differs in two ways:
+ * - Watch events are printed without their zxid.
+ * - Commands that read or write a znode also print its stat on standard error.
+ *
+ * The variable does not affect exit codes or how the session is closed.
  */
 
 import type { Stat, WatchEvent } from '@zabra/client';

@@ -1,8 +1,9 @@
 /**
- * Holds the SASL login for the shell's sessions. The shell and the server both read `java.env`. A
- * Kerberos login that is configured only in that file may therefore be meant for the server. The
- * shell treats such a login as optional: if the first attempt fails, the shell continues without
- * SASL.
+ * Holds the SASL login for the sessions of the shell (`zkCli.sh`).
+ *
+ * The shell and the server both read `java.env`, so a Kerberos login that is configured only in
+ * that file may be meant for the server. If the first attempt to use such a login fails, the shell
+ * therefore continues without SASL.
  */
 
 import type { ConnectOptions, SaslMechanism } from '@zabra/client';

@@ -1,9 +1,10 @@
 /**
- * Parses the options that precede the command: `-server`, `-timeout`, `-r`, `-waitforconnection`
- * and `-client-configuration` (operations.md 4.1). If an option lacks its value, the parser prints
- * a message, and the shell still starts with the preceding options. Unknown options are skipped
- * with a message. An option may also be written as `--option` or `--option=value`. A command may be
- * given as one quoted argument.
+ * Parses the command line of `zkCli.sh` (operations.md 4.1). The options are `-server`, `-timeout`,
+ * `-r`, `-waitforconnection` and `-client-configuration`. They may also be written as `--option` or
+ * `--option=value`. A shell command may follow, as separate arguments or as one quoted argument.
+ *
+ * If an option is unknown or lacks its value, the parser prints a message, but the shell still
+ * starts.
  */
 
 import { nearName } from '@zabra/protocol';

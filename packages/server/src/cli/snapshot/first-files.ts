@@ -53,7 +53,7 @@ export async function restoreFiles(
     syncPath(directories.snap);
     if (ended > 0) say(`Closed ${counted(ended, 'session')} and deleted their ephemerals`);
     say(`Restored into "${directories.snap}". Repeat this on each member, then start them all`);
-    say(`The new epoch is ${epoch}. If another member gets a different one, use --epoch to match`);
+    say(`The new epoch is ${epoch}. All members must get the same epoch (see --epoch)`);
   } finally {
     await lock.release();
     giveToOwner(directories);
@@ -62,7 +62,7 @@ export async function restoreFiles(
 
 function emptyDirectories(to: string): DataDirectories {
   if (/^zoo\.\w+$/.test(path.basename(to)) && !isConfiguration(to) && !fs.existsSync(to)) {
-    throw new Error(`Cannot restore into "${to}": it does not exist, and looks like a zoo.cfg`);
+    throw new Error(`Cannot restore into "${to}": it looks like a zoo.cfg, but does not exist`);
   }
   const isVersion = path.basename(to) === 'version-2';
   const directories = historyAt(isVersion ? path.dirname(to) : to);

@@ -62,8 +62,8 @@ export function claimEpoch(question: EpochQuestion, say: (line: string) => void)
     );
   }
   if (askedEpoch === null && epoch === last?.epoch) {
-    const earlier = `Using the epoch of another member's restore at ${timeText(last.timeMs)}`;
-    say(`${earlier}. If the ensemble has run since, restore again with --epoch ${next}`);
+    const earlier = `Using the same epoch as the member restored at ${timeText(last.timeMs)}`;
+    say(`${earlier}. If the ensemble has run since then, restore again with --epoch ${next}`);
   }
   const members = [...(last?.epoch === epoch ? last.members : []), member];
   const text = `${JSON.stringify({ epoch, zxid, timeMs: Date.now(), members })}\n`;

@@ -54,7 +54,7 @@ export async function restore(
   if (!isLive && !flags.counters) say('Ignoring --no-counters: it applies only to running servers');
   const stored = await loadBackup(file, flags);
   const { state, timeMs, notes, damage } = stored;
-  const when = timeMs === null ? '' : ` of ${timeText(timeMs)}`;
+  const when = timeMs === null ? '' : ` (${timeText(timeMs)})`;
   say(`Read "${file}" up to its transaction ${hex(state.lastProcessedZxid)}${when}`);
   for (const text of damage) say(`Warning: ${text}. This does not affect the restored state`);
   for (const note of notes) say(note);
@@ -90,7 +90,7 @@ async function restoreOver(
     if (dryRun) say('Nothing has changed. Add --yes to apply the changes');
   } catch (error) {
     if (!(error instanceof MovingError)) throw error;
-    const reason = `at that time, an unfinished move had deleted a part of "${error.path}"`;
+    const reason = `at the chosen time, an unfinished move had deleted a part of "${error.path}"`;
     const remedy =
       'Choose another time, or add --accept-inexact if the target has none of the deleted znodes';
     throw new Error(`Cannot restore: ${reason}. ${remedy}`, { cause: error });

@@ -1,8 +1,8 @@
 /**
  * `zabra snapshot save --schedule`: backs up an ensemble continuously. It starts a child process
- * that follows the ensemble as an observer. The command copies that observer's transactions and
- * snapshots into the backup. The command stops on a signal. It also stops if backing up has been
- * impossible for the duration of `--timeout`.
+ * that follows the ensemble as an observer, and copies that observer's transactions and snapshots
+ * into the backup. The command runs until it receives a signal, or until it has made no progress
+ * for the duration of `--timeout`.
  */
 
 import fs from 'node:fs';
@@ -54,7 +54,7 @@ export async function record(
     const writer = new ArchiveWriter(archive);
     undo.push(() => writer.close());
     if (writer.tailFile !== null) {
-      say(`Moved log entries that the backup's manifest does not list to "${writer.tailFile}"`);
+      say(`Some log entries are not in the manifest. Moved them to "${writer.tailFile}"`);
     }
     markArchived(directory);
     if (flags.metrics !== undefined) {

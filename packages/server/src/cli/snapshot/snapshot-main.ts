@@ -87,7 +87,7 @@ function addSave(program: Command): void {
     .option('--config <path>', "The members' zoo.cfg; needed for quorum TLS or SASL", '')
     .option(
       '--id <id>',
-      'Server ID with which the backup joins as an observer (default: random)',
+      'Server ID of the observer that fetches the data for the backup (default: random)',
       parseCount,
     )
     .option('--timeout <duration>', 'Exit after this long without progress', positive, 600)
@@ -110,7 +110,7 @@ function withMoment(command: Command): Command {
     )
     .option(
       '--timeline <number>',
-      'Timeline to use; each restore of the ensemble starts a new one (see "snapshot show")',
+      'Timeline to read, as listed by "snapshot show". Each restore starts a new timeline',
       parseCount,
     )
     .option('--accept-inexact', 'Allow a fuzzy snapshot, whose data may be inconsistent');

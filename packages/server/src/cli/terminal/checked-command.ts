@@ -1,6 +1,7 @@
 /**
- * A command that warns if an option with one value is given twice. Commander silently uses the last
- * value. Scripts may rely on that, so it is not an error.
+ * Extends the `Command` class of the Commander library to print a warning if a single-value option
+ * is given twice. Commander uses the last value. Scripts may rely on that, so the repetition is not
+ * an error.
  */
 
 import process from 'node:process';

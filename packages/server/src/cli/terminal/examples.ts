@@ -1,4 +1,4 @@
-/** Sets up the help that the commands have in common: the help option and the examples. */
+/** Adds the `--help` option and a section of examples to the help of a `zabra` command. */
 
 import { type Command, Help, type Option } from 'commander';
 import { CheckedCommand } from './checked-command.ts';

@@ -11,7 +11,7 @@ export const SECURE_OPTION = [
 ] as const;
 
 export function withSession(command: Command): Command {
-  const auth = 'Log in with digest:USER:PASSWORD, or with @FILE to read one login per line';
+  const auth = 'Credentials, as digest:USER:PASSWORD, or @FILE for a file with one login per line';
   return command.addOption(repeated('--auth <scheme:id>', auth)).option(...SECURE_OPTION);
 }
 

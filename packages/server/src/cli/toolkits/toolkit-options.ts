@@ -1,6 +1,6 @@
 /**
- * Parses the options of the log and snapshot toolkits. Each toolkit prints its own usage text, in
- * the same format as the corresponding Apache tool.
+ * Parses the options of the tools that inspect transaction logs and snapshots (`zabra tool`). Each
+ * tool prints its own usage text, in the same format as the corresponding Apache tool.
  */
 
 import { Command } from 'commander';

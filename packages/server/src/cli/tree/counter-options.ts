@@ -1,4 +1,7 @@
-/** Defines the options for sequence counters, which all commands that copy a tree share. */
+/**
+ * Defines `--no-counters` and `--counter-limit` for the commands that copy a subtree. These options
+ * control the copying of the counters from which sequential znodes get their numbers.
+ */
 
 import type { Command } from 'commander';
 import { parseCount } from '../terminal/quantities.ts';
@@ -9,7 +12,7 @@ export function withCounters(command: Command): Command {
     .option('--no-counters', 'Do not copy the counters that number sequential znodes')
     .option(
       '--counter-limit <count>',
-      'Do not copy a sequence counter that the target lags by more than this',
+      "Maximum amount by which to raise a znode's sequence counter at the target",
       parseCount,
       COUNTER_LIMIT_DEFAULT,
     );

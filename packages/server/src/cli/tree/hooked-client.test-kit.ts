@@ -1,4 +1,4 @@
-/** A client whose requests a test can delay or fail. */
+/** Wraps a ZooKeeper client so that a test can delay its requests or make them fail. */
 
 import type { ZooKeeperClient } from '@zabra/client';
 

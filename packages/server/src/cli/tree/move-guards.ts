@@ -94,8 +94,8 @@ export function refuseErasing(
   const isTemporary = (isBlank && from.data === null && isCreated) || isBeingFilled;
   const losesAcl = isTemporary && isOtherAcl(from.acl, to.acl) && aclKey(to.acl) !== OPEN_KEY;
   if (!losesAcl && !(isBlank && (to.data?.length ?? 0) > 0)) return;
-  const harm = losesAcl ? 'replace the ACL there with a temporary ACL' : 'erase the data there';
+  const harm = losesAcl ? 'give the target a temporary ACL' : "erase the target's data";
   const reason = `the source looks like an unfinished copy, and moving it would ${harm}`;
-  const remedy = 'To overwrite anyway, run "zabra tree cp" with the same paths, and then move';
+  const remedy = 'To overwrite anyway, run "zabra tree cp" with the same paths, then retry';
   throw new Error(`Cannot move to "${path}": ${reason}. ${remedy}`);
 }

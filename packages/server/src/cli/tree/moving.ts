@@ -2,12 +2,12 @@
  * `zabra tree mv`: copies a subtree, verifies the copy, and then deletes the source. A source znode
  * is deleted only if it has not changed since it was verified.
  *
- * Two temporary znodes make it safe to repeat an interrupted move:
- * - The marker, `SOURCE/zabra-moving`, shows that deletion has begun and the source is incomplete.
- *   If the marker exists, a repeated command deletes nothing at the target, even with `--mirror`.
- * - The receipt, `SOURCE.zabra-moved`, shows that deletion has finished. The last transaction of
- *   the move replaces the marker with the receipt. The command deletes the receipt after reporting
- *   success.
+ * The move records its progress in two temporary znodes, so that it is safe to repeat after an
+ * interruption:
+ * - `SOURCE/zabra-moving` (the "marker") exists while the source is being deleted. A repeated
+ *   command that finds it deletes nothing at the target, even with `--mirror`.
+ * - `SOURCE.zabra-moved` (the "receipt") replaces the marker in the transaction that finishes
+ *   deleting the source. The command deletes the receipt after reporting success.
  */
 
 import { getText, isZooKeeperError } from '@zabra/client';
@@ -87,7 +87,7 @@ export async function move(
     await copyOnce(source, to, { ...flags, mirror, isMove: true }, progress, say);
     if (flags.dryRun === true) return;
     const isMarked = isResumed || (await mark(from, marker, to, flags));
-    if (!isMarked) say(`Cannot create "${marker}". If this move stops, do not copy its source\n`);
+    if (!isMarked) say(`Cannot create "${marker}". If interrupted, do not copy the source\n`);
     sinceZxid ??= client.lastZxid;
     // Of two opposite moves, the one that marks its source last sees the other's marker.
     await refuseMovingTarget(to).catch(async (error: unknown) => {
@@ -141,7 +141,7 @@ async function deleteRoot(
   } catch (error) {
     // Servers that are full, a quota or an ACL may allow only the deletes.
     if (!RECEIPT_REFUSALS.some((code) => hasCode(error, code))) throw error;
-    say(`Cannot create "${path}". If this move stops, check its source before you repeat it\n`);
+    say(`Cannot create "${path}". If this move is interrupted, check the source before retrying\n`);
     await client.multi(deletes);
   }
 }

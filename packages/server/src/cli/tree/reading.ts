@@ -1,4 +1,7 @@
-/** Implements the commands that read a tree: `ls`, `get`, `find`, `grep`, `top` and `diff`. */
+/**
+ * Implements the subcommands of `zabra tree` that only read znodes: `ls`, `get`, `find`, `grep`,
+ * `top` and `diff`.
+ */
 
 import process from 'node:process';
 import { gunzipSync } from 'node:zlib';

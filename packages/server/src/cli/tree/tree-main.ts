@@ -243,7 +243,7 @@ function sayLocked({ tree, root }: Subtree): void {
   const remedy = 'Authenticate with --auth digest:USER:PASSWORD';
   const refused = `Cannot read "${firstLocked}": this session lacks the permission`;
   if (firstLocked === root) throw new Error(`${refused}. ${remedy}`);
-  const more = lockedCount === 1 ? '' : `, nor ${counted(lockedCount - 1, 'more znode')}`;
+  const more = lockedCount === 1 ? '' : ` (also for ${counted(lockedCount - 1, 'more znode')})`;
   process.stderr.write(`${refused}${more}. ${remedy}\n`);
 }
 

@@ -47,7 +47,7 @@ export async function tellWatchers(text: string, flags: SessionFlags, say: Say):
       return ['', ''];
     });
     if (`${cons}${wchp}`.includes('is not executed')) {
-      const wanted = 'expected 4lw.commands.whitelist=wchp,cons in its zoo.cfg';
+      const wanted = 'add wchp,cons to 4lw.commands.whitelist in its zoo.cfg';
       throw new Error(`Cannot list the watchers on ${addressOf(member)}: ${wanted}`);
     }
     const clients = new Map(parseCons(cons).map(({ id, address }) => [id, address]));

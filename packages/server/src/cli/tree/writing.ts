@@ -1,6 +1,6 @@
 /**
- * Implements the commands that write to a tree: `put`, `cp` and `import`. It also contains the code
- * that `mv` shares with these commands.
+ * Implements the subcommands of `zabra tree` that write znodes: `put`, `cp` and `import`. It also
+ * contains the code that `mv` shares with them.
  */
 
 import fs from 'node:fs';

@@ -47,7 +47,7 @@ export async function prepareDirectory(
   if (fs.existsSync(path.join(archive, MANIFEST_FILE))) return archive;
   if (fs.existsSync(path.join(directory, MARK_FILE))) {
     const reason =
-      'it had an archive, but the manifest is missing now. Put it back, or use another directory';
+      'it contains a backup whose manifest is missing. Put it back, or use another directory';
     throw new Error(`Cannot record into "${directory}": ${reason}`);
   }
   const servers =

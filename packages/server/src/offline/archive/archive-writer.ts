@@ -1,9 +1,10 @@
 /**
- * Copies transactions and snapshots into the archive of a scheduled backup (ADR 36). The source is
- * the data directory of an observer that follows the ensemble. The observer may truncate or replace
- * its files at any time. Before appending, the writer therefore checks that those files still
- * contain the last archived transaction or snapshot. If the check fails, the writer leaves a gap in
- * the archive and continues from a new snapshot.
+ * Appends transactions and snapshots to a scheduled backup (ADR 36). It copies them from the data
+ * directory of an observer that follows the ensemble.
+ *
+ * The observer may truncate or replace its files at any time. Before appending, the writer
+ * therefore checks that the observer still has the last transaction or snapshot that was copied. If
+ * it does not, the writer leaves a gap in the backup and continues from a new snapshot.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,8 @@
 /**
- * Deletes old snapshots and logs from the archive of a scheduled backup. `--keep N` keeps the
- * newest N snapshots, and all files that are needed to restore any point in the last N - 1 snapshot
- * intervals. An extra snapshot outside the schedule therefore does not shorten that period.
+ * Deletes old snapshots and logs from a scheduled backup. `--keep N` keeps at least the newest N
+ * snapshots. It also keeps all files that are needed to restore any time in the last N - 1
+ * intervals of the schedule. Because of this second rule, extra snapshots taken between the
+ * scheduled ones do not shorten the period that can be restored.
  */
 
 import fs from 'node:fs';

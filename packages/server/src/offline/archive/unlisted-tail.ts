@@ -1,9 +1,11 @@
 /**
- * Handles a backup archive whose last log file is longer than the archive's manifest states. The
- * extra bytes are moved to a separate file instead of being deleted. If a crash caused the
- * difference, the extra bytes are not needed, because the backup fetches them again. However,
- * someone may instead have replaced the manifest with an older version. The extra bytes may then be
- * the only copy of some transactions.
+ * Handles a backup whose last log file is longer than the size recorded in the backup's manifest.
+ * The extra bytes are moved to a separate file instead of being deleted, because there are two
+ * possible causes:
+ * - The backup process crashed. The bytes are then not needed, because the backup fetches them
+ *   again.
+ * - Someone replaced the manifest with an older version. The bytes may then be the only copy of
+ *   some transactions.
  */
 
 import fs from 'node:fs';

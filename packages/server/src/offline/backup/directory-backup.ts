@@ -95,12 +95,12 @@ async function loadWithLog(
   if (moment !== null) {
     const next = withReader(directories, (reader) => firstAfter(reader, zxid));
     const doubt = whyUncertain(moment, zxid, cut, next);
-    if (doubt !== null) throw new Error(`Cannot reach that point in "${place}": ${doubt}`);
+    if (doubt !== null) throw new Error(`Cannot load that time or zxid from "${place}": ${doubt}`);
   } else if (newest !== undefined && newest.zxid > zxid && counterOf(newest.zxid) > 0) {
     const reason = `"${newest.name}" is damaged, and the log reaches only ${hex(zxid)}`;
-    throw new Error(`Cannot use "${place}": ${reason}. To stop there, add --at ${hex(zxid)}`);
+    throw new Error(`Cannot use "${place}": ${reason}. To load that much, add --at ${hex(zxid)}`);
   } else if (withReader(directories, readWatermark) === null) {
-    notes.push(`Not checked: whether the log in "${place}" is complete (no watermark file)`);
+    notes.push(`Not checked: whether the log in "${place}" is complete (no zabra.watermark file)`);
   }
   return { state, timeMs: cut?.timeMs ?? null, epoch: epochOf(zxid), notes, damage: [] };
 }

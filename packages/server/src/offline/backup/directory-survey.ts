@@ -1,4 +1,7 @@
-/** Reads every snapshot and log of a directory to find damage and the contiguous zxid ranges. */
+/**
+ * Reads every snapshot and log file in a backup directory. It reports damaged files and the ranges
+ * of zxids that can be restored.
+ */
 
 import { counterOf, ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
 import type { DataDirectories } from '../../config/data-directories.ts';

@@ -32,7 +32,7 @@ export function loadSnapshot(file: string, wanted: Wanted): StoredState {
     if (!isEpochStart) state.lastProcessedZxid = digest.zxid;
   } else notes.push(`Not checked: whether "${file}" is a consistent snapshot (it has no digest)`);
   if (!isExact) {
-    const reason = 'it is a fuzzy (inconsistent) snapshot, such as Apache writes under load';
+    const reason = 'it is a fuzzy (inconsistent) snapshot, taken while the data was changing';
     const remedy = 'Specify its data directory to replay the log, or add --accept-inexact';
     if (acceptInexact !== true) throw new Error(`Cannot use "${file}": ${reason}. ${remedy}`);
     notes.push(`Warning: ${reason}. Some of its last transactions are applied only in part`);
@@ -40,7 +40,7 @@ export function loadSnapshot(file: string, wanted: Wanted): StoredState {
   }
   const zxid = state.lastProcessedZxid;
   if (moment !== null && !('zxid' in moment && moment.zxid === zxid)) {
-    throw new Error(`Cannot reach that point in "${file}": it holds only ${hex(zxid)}`);
+    throw new Error(`Cannot load that time or zxid from "${file}": it holds only ${hex(zxid)}`);
   }
   return { state, timeMs: null, epoch: epochOf(zxid), notes, damage: [] };
 }

@@ -57,7 +57,7 @@ export class Recorder {
   get trouble(): string {
     const { exitCode, signalCode } = this.#child;
     const state = this.hasExited ? `it exited with ${exitCode ?? signalCode}` : this.#reason;
-    return [`the recorder: ${state}`, ...this.#log].join('\n  ');
+    return [`the backup observer: ${state}`, ...this.#log].join('\n  ');
   }
 
   /** Null while it does not answer. */
@@ -79,8 +79,8 @@ export class Recorder {
   async record(wantedZxid: number, deadline: Deadline): Promise<number> {
     try {
       for (;;) {
-        await deadline.pause(`the recorder to reach ${hex(wantedZxid)}: ${this.#reason}`);
-        if (this.hasExited) throw new Error('the recorder exited');
+        await deadline.pause(`the backup observer to reach ${hex(wantedZxid)}: ${this.#reason}`);
+        if (this.hasExited) throw new Error('the backup observer exited');
         const status = await this.status();
         if (status === null || !hasReached(status, wantedZxid)) continue;
         await this.stop();

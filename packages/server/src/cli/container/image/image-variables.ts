@@ -1,8 +1,9 @@
 /**
  * Maps the environment variables of three common ZooKeeper images (Docker's official image,
- * Bitnami's and Confluent's) to lines of zoo.cfg. If several variables map to the same line, the
- * first variable that is set is used. The official image's variables have the lowest priority,
- * because that image sets them to defaults even if the user does not set them.
+ * Bitnami's and Confluent's) to lines of zoo.cfg.
+ *
+ * Several variables can map to the same line, so they have an order of priority. The official
+ * image's variables have the lowest priority, because that image always sets them to defaults.
  */
 
 import fs from 'node:fs';

@@ -26,7 +26,7 @@ export function k8sCommand(): Command {
     .option('--config <path>', 'Shared zoo.cfg, or a directory of *.cfg files', CONFIG)
     .option(
       '--home <directory>',
-      'Persistent directory in which conf/ is created',
+      'Persistent directory for the generated configuration, which is written to conf/',
       '/var/lib/zookeeper',
     )
     .option('--members-file <file>', 'File with the number of voters; overrides --members', '')
@@ -35,21 +35,21 @@ export function k8sCommand(): Command {
   withChange(program.command('backup').description('Save a backup of a running ensemble'))
     .requiredOption('--to <directory>', 'Directory for the backups')
     .option('--keep <count>', 'Number of backups to keep; 0 keeps all', count, 0)
-    .option('--source <name>', 'Name of the ensemble; --keep removes only backups with this name')
+    .option('--source <name>', 'Label for the backup; --keep ignores backups with other labels')
     .option('--config <path>', "The members' zoo.cfg; needed for quorum TLS", '')
     .option(
       '--id <id>',
-      'Server ID with which the backup joins as an observer (default: random)',
+      'Server ID of the temporary observer that fetches the data (default: random)',
       count,
     )
     .option(
       '--quorum-port <port>',
-      'Quorum port of the backup observer (default: a free port)',
+      'Quorum port of the temporary observer that fetches the data (default: a free port)',
       count,
     )
     .option(
       '--election-port <port>',
-      'Election port of the backup observer (default: a free port)',
+      'Election port of the temporary observer that fetches the data (default: a free port)',
       count,
     )
     .action(async (flags: BackupFlags) => (await import('./change-main.ts')).runBackup(flags));
@@ -66,16 +66,13 @@ function addMembershipCommands(program: Command): void {
     .requiredOption('--replicas <count>', 'Number of pods that will remain', count)
     .option(
       '--set <name>',
-      'Name of the StatefulSet; used only in the "kubectl scale" hint at the end ' +
+      'Name of the StatefulSet; used only to print the suggested "kubectl scale" command ' +
         "(default: from the members' host names)",
     )
     .option('--first-id <id>', 'Server ID of the pod with ordinal 0', count, 1)
     .action(async (flags: LeaveFlags) => (await import('./change-main.ts')).runLeave(flags));
   withChange(withPod(program.command('join').description('Add this pod to the ensemble')))
-    .option(
-      '--line <server line>',
-      'Instead of this pod, add the server that this server.N=… line describes',
-    )
+    .option('--line <server line>', 'Server to add instead of this pod, as a server.N line')
     .action(async (flags: JoinFlags) => (await import('./change-main.ts')).runJoin(flags));
   const scaling = program
     .command('scale')
@@ -108,7 +105,7 @@ function withPod(command: Command): Command {
     .option('--members <count>', 'Initial number of voters', count, 3)
     .option(
       '--member-set <name>',
-      "Name of the voters' StatefulSet, if this pod is in another one",
+      "Name of the StatefulSet that runs the voters (default: this pod's StatefulSet)",
       '',
     )
     .option('--first-id <id>', 'Server ID of the pod with ordinal 0', count, 1)

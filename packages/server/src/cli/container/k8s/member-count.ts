@@ -1,4 +1,4 @@
-/** Reads the pod count from a file that the Helm chart provides. */
+/** Reads the number of pods for `zabra k8s` from a file that the Helm chart provides. */
 
 import fs from 'node:fs';
 import { attempt } from '../../../config/attempt.ts';

@@ -1,7 +1,7 @@
 /**
- * Adds or removes members one at a time, each after a safety check. Each action is printed before
- * it is taken. Every step starts from the committed configuration, so an interrupted command can be
- * run again.
+ * Adds or removes ensemble members for `zabra k8s`, one at a time and after a safety check. Each
+ * change is printed before it is made. Every step starts from the ensemble's committed
+ * configuration, so an interrupted command can be run again.
  */
 
 import { isZooKeeperError } from '@zabra/client';

@@ -23,7 +23,7 @@ export function refuseMovedLog(last: string, base: string): void {
   if (before.log === now.log || !hasData || namesIn(now.log).some(isSegmentName)) return;
   const remedy = 'Restore the previous dataLogDir, or move the log files to the new directory';
   throw new ConfigError(
-    `Cannot start with the log in "${now.log}": it was in "${before.log}". ${remedy}`,
+    `Cannot start with the log in "${now.log}": it was previously in "${before.log}". ${remedy}`,
     EXIT_DATA_DIRECTORY,
   );
 }

@@ -1,8 +1,10 @@
 /**
- * Builds a pod's zoo.cfg from the shared configuration and the member list. The initial list is
- * derived from the name of the StatefulSet. After a reconfiguration, the list is stored in a file
- * on the pod's volume, and that file takes precedence. Changing the number of pods therefore does
- * not by itself change the voters. The code here performs no I/O.
+ * Builds the zoo.cfg of a Kubernetes pod from the settings that all pods share and the member list.
+ * This file performs no I/O.
+ *
+ * The initial member list is derived from the name of the StatefulSet. After a reconfiguration, the
+ * list is stored in a file on the pod's volume, and that file takes precedence. Changing the number
+ * of pods therefore does not by itself change the voters.
  */
 
 import { ConfigError } from '../../../config/config-error.ts';
@@ -66,7 +68,7 @@ export function podIdentity({ name, firstId }: PodPlan): {
   const ordinal = Number(digits);
   const id = firstId + ordinal;
   if (set === '' || id > ID_MAX) {
-    const wanted = `one that ends in an ordinal, up to "-${ID_MAX - firstId}"`;
+    const wanted = `one that ends in an ordinal from 0 to ${ID_MAX - firstId}, such as "zk-0"`;
     throw new ConfigError(
       `Cannot determine the server ID: the host name is "${name}", expected ${wanted}`,
     );

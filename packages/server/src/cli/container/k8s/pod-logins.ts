@@ -1,6 +1,6 @@
 /**
- * Configures SASL for pods and jobs. The Helm chart supplies the settings in the same environment
- * variables that the container images use.
+ * Configures SASL authentication for the pods and jobs of the Helm chart. The chart passes the
+ * settings in environment variables, with the names that Bitnami's ZooKeeper image uses.
  */
 
 import { attempt } from '../../../config/attempt.ts';

@@ -1,8 +1,8 @@
 /**
- * Handles `ZOO_` environment variables that remain in a pod's manifest from another image or chart.
- * Such a variable may be meant to protect the data, so it is not ignored silently. The server
- * applies the variable, refuses to start, or reports that the variable has no effect. The variables
- * for SASL are handled in `pod-logins.ts`.
+ * Handles `ZOO_` environment variables in a pod's manifest, which may be left over from another
+ * ZooKeeper image or chart. Such a variable may be a security or storage setting, so it is never
+ * ignored silently. The server either applies the variable, refuses to start, or reports that the
+ * variable has no effect. The variables for SASL are handled in `pod-logins.ts`.
  */
 
 import { refusal } from '../../../config/config-error.ts';

@@ -1,4 +1,7 @@
-/** Derives the credentials and digest of the user `super` from the password in the pods' secret. */
+/**
+ * Reads the password of ZooKeeper's `super` user from a mounted Kubernetes Secret. From this
+ * password, it derives the login for commands and the `superDigest` setting for servers.
+ */
 
 import fs from 'node:fs';
 import { attempt } from '../../../config/attempt.ts';

@@ -47,7 +47,7 @@ export function podIdentity(
   const [, set = '', digits = ''] = /^(.+)-([0-9]{1,3})$/.exec(short) ?? [];
   const ordinal = Number(digits);
   if (set === '' || ordinal > ORDINAL_MAX) {
-    const wanted = `one that ends in an ordinal from 0 to ${ORDINAL_MAX}, as "zk-0" does`;
+    const wanted = `one that ends in an ordinal from 0 to ${ORDINAL_MAX}, such as "zk-0"`;
     throw refusal(
       `Cannot determine the server ID: the host name is "${short}", expected ${wanted}`,
     );

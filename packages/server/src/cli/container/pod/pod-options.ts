@@ -1,7 +1,8 @@
 /**
- * Defines the flags of `start-zookeeper` and the equivalent variables of `zkGenConfig.sh` in one
- * table. Names and defaults match the images of the Kubernetes tutorial, so that manifests written
- * for those images keep working. Only `--log_format` is specific to Zabra.
+ * Defines the settings of two scripts that configure a server in a pod: the flags of
+ * `start-zookeeper` and the equivalent environment variables of `zkGenConfig.sh`. Names and
+ * defaults match the images of the ZooKeeper tutorial in the Kubernetes documentation, so that
+ * manifests written for those images keep working. Only `--log_format` is specific to Zabra.
  */
 
 import { Command } from 'commander';
@@ -74,7 +75,7 @@ export const POD_OPTIONS = {
   serverPort: port('server_port', 'ZK_SERVER_PORT', '2888', 'Port for quorum traffic.'),
   tickTime: positive('tick_time', 'ZK_TICK_TIME', '2000', 'Length of a tick in ms.'),
   initLimit: positive('init_limit', 'ZK_INIT_LIMIT', '10', 'Ticks allowed to join a leader.'),
-  syncLimit: positive('sync_limit', 'ZK_SYNC_LIMIT', '5', 'Ticks that a learner may lag.'),
+  syncLimit: positive('sync_limit', 'ZK_SYNC_LIMIT', '5', 'Ticks that a follower may lag.'),
   heap: rowOf((text, name) => {
     if (/^[0-9]{1,9}[kmgKMG]?$/.test(text) && Number.parseInt(text, 10) > 0) return text;
     throw unreadable(text, name, 'bytes, like 512M or 2G');

@@ -1,4 +1,7 @@
-/** Runs a pod's commands as processes, with their own host name and directories. */
+/**
+ * Test helper that imitates a Kubernetes pod: it runs commands as local processes, with a fake host
+ * name and separate directories.
+ */
 
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';

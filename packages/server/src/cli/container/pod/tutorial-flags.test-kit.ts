@@ -1,4 +1,7 @@
-/** The flags that the tutorial's manifest passes to `start-zookeeper`. */
+/**
+ * Test data: the flags that the ZooKeeper tutorial in the Kubernetes documentation passes to the
+ * `start-zookeeper` script.
+ */
 
 export const TUTORIAL_FLAGS: readonly string[] = [
   '--servers=3',
