@@ -78,11 +78,7 @@ describe('a leader', () => {
   });
 
   for (const [name, version, why] of [
-    [
-      'of the first version',
-      1,
-      'server 3 has protocol version 1, which cannot transfer leadership',
-    ],
+    ['of the first version', 1, 'server 3 uses protocol version 1, which is too old for transfers'],
     ['that declares nothing', 0, 'server 3 is an Apache member'],
   ] as const) {
     it(`sends a learner ${name} only packets that it supports`, () => {

@@ -198,7 +198,7 @@ describe('an observer that connects to a follower', () => {
         'its first packet is FOLLOWERINFO, expected OBSERVERINFO',
         'it has accepted epoch 3, later than our epoch 2',
         'it sent PING, expected a complete ACKEPOCH',
-        'its history ends at 0x300000001, beyond epoch 2',
+        'its last zxid 0x300000001 is later than epoch 2',
       ],
     );
   });

@@ -19,7 +19,6 @@
 import {
   assert,
   counterOf,
-  EMPTY_BYTES,
   epochOf,
   type HostPort,
   makeZxid,
@@ -30,12 +29,12 @@ import {
 } from '@zabra/protocol';
 import { recoveryTimeMs } from '../history-id.ts';
 import { decodeLeaderInfo, encodeEpoch, encodeLearnerInfo } from '../learner-info.ts';
-import { isOneHistory, matchPointIn } from '../match-point.ts';
 import { OwnPacket } from '../own-packets.ts';
 import type { ForwardedRequest, Packet } from '../packet.ts';
 import type { Proposal } from '../proposal.ts';
 import { decodeTestimony, encodeTestimony, Opinion } from '../testimony.ts';
 import type { LearnerHost, PacketLink } from '../zab-host.ts';
+import { whyForeign } from './foreign-history.ts';
 import { LeaderDial } from './leader-dial.ts';
 import { LeaderTimeout } from './leader-timeout.ts';
 import { type LearnerPhase, type LearnerStep, objectionToEpoch, phaseOf } from './learner-step.ts';
@@ -323,7 +322,7 @@ export class Learner {
   #onOp(link: PacketLink, packet: Packet): void {
     const { type, zxid } = packet;
     this.#opZxid = zxid;
-    const stranger = type === PacketType.SNAP ? null : this.#whyStrange(packet);
+    const stranger = type === PacketType.SNAP ? null : whyForeign(this.#host, packet);
     if (this.#wantsSnapshot && type !== PacketType.SNAP) {
       this.#leave(`it sent ${packetName(type)} although we have no usable history`);
     } else if (type !== PacketType.SNAP && this.#host.stateCheck.damagedZxidMax !== null) {
@@ -357,24 +356,6 @@ export class Learner {
     const { historyId } = this.#host.storage;
     if (historyId === 0) return recoveryTimeMs(this.#historyId) !== null;
     return this.#historyId !== 0 && historyId !== this.#historyId;
-  }
-
-  /** Returns why our history is not part of the leader's despite compatible zxids, or null. */
-  #whyStrange({ type, buffer, start, end }: Packet): string | null {
-    const { storage, committedLog } = this.#host;
-    const { lastLoggedZxid, committedZxid } = storage;
-    const isCut = type === PacketType.TRUNC;
-    if (isCut && this.#opZxid < Math.min(committedZxid, lastLoggedZxid)) {
-      return `it asks to undo committed transactions, up to zxid 0x${zxidToHex(committedZxid)}`;
-    }
-    const zxid = isCut ? this.#opZxid : lastLoggedZxid;
-    const told = start < 0 ? EMPTY_BYTES : buffer.subarray(start, end);
-    const own = matchPointIn(committedLog, zxid);
-    if (!isOneHistory(own, told)) return `its transaction ${zxidToHex(zxid)} differs from ours`;
-    // A copy of a member's files, such as a backup, does not record what was committed.
-    const isKnown = storage.historyId !== 0 || (own !== null && told.length > 0);
-    const isAllUndone = isCut && !isKnown && this.#host.writtenSince > Math.max(zxid, 0);
-    return isAllUndone ? 'it asks to undo all client writes' : null;
   }
 
   /** Called once disk and memory are at the point from which the leader's history continues. */

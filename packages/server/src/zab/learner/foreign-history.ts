@@ -1,0 +1,29 @@
+/**
+ * Checks a leader's DIFF or TRUNC packet against the learner's transaction log. Two logs can have
+ * the same zxids and different contents, for example after a restore from a backup. A learner with
+ * such a log must ask for a snapshot instead.
+ */
+
+import { EMPTY_BYTES, PacketType, zxidToHex } from '@zabra/protocol';
+import { isOneHistory, matchPointIn } from '../match-point.ts';
+import type { Packet } from '../packet.ts';
+import type { LearnerHost } from '../zab-host.ts';
+
+/** Returns why our history is not part of the leader's despite compatible zxids, or null. */
+export function whyForeign(host: LearnerHost, packet: Packet): string | null {
+  const { type, buffer, start, end } = packet;
+  const { storage, committedLog } = host;
+  const { lastLoggedZxid, committedZxid } = storage;
+  const isCut = type === PacketType.TRUNC;
+  if (isCut && packet.zxid < Math.min(committedZxid, lastLoggedZxid)) {
+    return `it asks to undo committed transactions, up to zxid 0x${zxidToHex(committedZxid)}`;
+  }
+  const zxid = isCut ? packet.zxid : lastLoggedZxid;
+  const told = start < 0 ? EMPTY_BYTES : buffer.subarray(start, end);
+  const own = matchPointIn(committedLog, zxid);
+  if (!isOneHistory(own, told)) return `its transaction ${zxidToHex(zxid)} differs from ours`;
+  // A copy of a member's files, such as a backup, does not record what was committed.
+  const isKnown = storage.historyId !== 0 || (own !== null && told.length > 0);
+  const isAllUndone = isCut && !isKnown && host.writtenSince > Math.max(zxid, 0);
+  return isAllUndone ? 'it asks to undo all client writes' : null;
+}
