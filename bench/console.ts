@@ -17,7 +17,7 @@ import { launchBrowser, openPage } from '../test/integration/console/browser.ts'
 import { ConsoleProcess } from '../test/integration/console/console-process.ts';
 import { PATIENT, TestEnsemble } from '../test/integration/process/ensemble.ts';
 import { BulkWriter, multisOf } from './bulk-writer.ts';
-import { median, medianInterval, numberOf } from './figures.ts';
+import { median, medianInterval, numberOf, quantile } from './figures.ts';
 import { PacedLoad } from './paced-load.ts';
 
 const CHILD_COUNT = 300_000;
@@ -52,24 +52,28 @@ async function measureLatency(ensemble: TestEnsemble, running: ConsoleProcess) {
   const load = await PacedLoad.open(ensemble.servers[0]?.clientPort ?? 0, paths);
   const sending = load.run(REQUESTS_PER_SECOND);
   const visitor = fork(new URL('console-visitor.js', import.meta.url), [running.url.href]);
-  const p99Of = async (isOpen: boolean): Promise<number> => {
+  const latenciesOf = async (slice: number, isOpen: boolean): Promise<number[]> => {
     load.forget();
     process.kill(running.pid, isOpen ? 'SIGCONT' : 'SIGSTOP');
-    for (let slice = 0; slice < SLICES_PER_ROUND; slice++) {
-      await Promise.all([
-        sleep(SLICE_MS),
-        isOpen && visitor.send(slice) && once(visitor, 'message'),
-      ]);
-    }
-    return load.between(0, Infinity).p99Ms;
+    await Promise.all([sleep(SLICE_MS), isOpen && visitor.send(slice) && once(visitor, 'message')]);
+    return load.latenciesMs;
   };
-  await p99Of(true);
+  // Alternating after each slice exposes both sides to the same changes in the machine's speed.
+  const runRound = async (): Promise<[number, number]> => {
+    const [without, withConsole]: [number[][], number[][]] = [[], []];
+    for (let slice = 0; slice < SLICES_PER_ROUND; slice++) {
+      without.push(await latenciesOf(slice, false));
+      withConsole.push(await latenciesOf(slice, true));
+    }
+    return [quantile(without.flat(), 0.99), quantile(withConsole.flat(), 0.99)];
+  };
+  await runRound();
   // Both would run on other machines. Here they get only the CPU time that nothing else wants.
   for (const pid of values.shared ? [] : [running.pid, visitor.pid]) {
     execFileSync('chrt', ['--idle', '--all-tasks', '--pid', '0', String(pid)]);
   }
   const pairs: [number, number][] = [];
-  for (let round = 0; round < rounds; round++) pairs.push([await p99Of(false), await p99Of(true)]);
+  for (let round = 0; round < rounds; round++) pairs.push(await runRound());
   visitor.kill();
   load.stop();
   await sending;

@@ -54,7 +54,7 @@ const isGuard = values.guard || values.keep;
 /** The medians of fewer rounds are too noisy for the guard. */
 const roundCount = numberOf('--rounds', values.rounds ?? '5', isGuard ? 5 : 1);
 const sliceSeconds = numberOf('--seconds', values.seconds ?? (isGuard ? '1.5' : '2'), 0.1);
-const warmUpSeconds = numberOf('--warm-up', values['warm-up'] ?? (isGuard ? '1.5' : '8'), 0);
+const warmUpSeconds = numberOf('--warm-up', values['warm-up'] ?? (isGuard ? '6' : '8'), 0);
 const syncMs = numberOf('--sync-ms', values['sync-ms'], 0);
 const directory = mkdtempSync(join(tmpdir(), 'zabra-bench-'));
 process.on('exit', () => rmSync(directory, { recursive: true }));

@@ -125,6 +125,11 @@ export class PacedLoad {
     return { count: took.length, p50Ms, p99Ms, maxMs };
   }
 
+  /** The latency of each request that was answered since `forget`. */
+  get latenciesMs(): number[] {
+    return this.#samples.map(({ tookMs }) => tookMs);
+  }
+
   forget(): void {
     this.#samples = [];
   }
