@@ -224,8 +224,8 @@ function addRepairs(program: Command): void {
     .option('--backup <directory>', 'Copy the data files to this directory before recovery')
     .option(
       '--kept <directory>',
-      'Instead of recovering, export old data to this directory. A server saves its old data ' +
-        "before a leader's data overwrites it",
+      'Do not recover. Export to this directory the data that the server saved before the ' +
+        'leader overwrote it',
     )
     .option(
       '--yes <confirmation>',

@@ -96,7 +96,7 @@ export function neededSection(values: ConfigValues, key: SectionKey): JaasSectio
   const file = values.get('java.security.auth.login.config');
   const found = file === '' ? 'there is no JAAS file' : `"${file}" has no such section`;
   throw new ConfigError(
-    `Cannot use the JAAS section "${values.get(key)}" of ${key}: ${found}`,
+    `Cannot use the JAAS section "${values.get(key)}" that ${key} names: ${found}`,
     EXIT_UNEXPECTED,
   );
 }

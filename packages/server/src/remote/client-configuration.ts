@@ -118,7 +118,7 @@ function loginOf(values: ConfigValues): KerberosClientSettings | SaslIdentity | 
   if (modules === undefined) {
     if (asked === undefined) return null;
     const where = file === '' ? 'there is no JAAS file' : `"${file}" has no such section`;
-    throw new ConfigError(`Cannot use the JAAS section "${section}" of ${SASL_SECTION}: ${where}`);
+    throw new ConfigError(`Cannot use the JAAS section "${section}" (${SASL_SECTION}): ${where}`);
   }
   const where = `the section "${section}" of "${file}"`;
   const kerberos = kerberosClientSettings(values, modules, where);

@@ -12,7 +12,7 @@ export function withCounters(command: Command): Command {
     .option('--no-counters', 'Do not copy the counters that number sequential znodes')
     .option(
       '--counter-limit <count>',
-      "Maximum amount by which to raise a znode's sequence counter at the target",
+      "Maximum increase of a znode's sequence counter at the target",
       parseCount,
       COUNTER_LIMIT_DEFAULT,
     );

@@ -137,7 +137,7 @@ export class Reading {
   onUrgentReply(connection: ClientConnection, bytes: number, code: number): void {
     this.#urgentBytes += bytes;
     if (code !== ErrorCode.OPERATIONTIMEOUT) return;
-    const why = 'it pipelines reads between writes, and there is no memory for the replies';
+    const why = 'there is no memory for the replies to its pipelined reads and writes';
     const message = `Refusing a read from ${connection.address}: ${why} (see zabra.memoryLimit)`;
     this.#server.state.database.onLimit?.('pipeline', connection.remoteHost, message);
   }

@@ -54,9 +54,7 @@ const MEASURED: readonly MetricSpec[] = [
     'Time from receiving a write to assigning its zxid, in ms',
     (s) => s.orderWaitMs,
   ),
-  summary('prep_process_time', 'Time to turn a write into a transaction; always 0', (s) =>
-    atOnce(s.proposalCount),
-  ),
+  summary('prep_process_time', 'Always 0; Zabra has no such step', (s) => atOnce(s.proposalCount)),
   counter('outstanding_changes_queued', 'Transactions prepared', (s) => s.proposalCount),
   counter('outstanding_changes_removed', 'Transactions applied', (s) => s.commitCount),
   // The log.
@@ -89,9 +87,7 @@ const MEASURED: readonly MetricSpec[] = [
   ),
   // Commit and answer.
   counter('request_commit_queued', 'Transactions committed', (s) => s.commitCount),
-  summary('commit_process_time', 'Time to process a commit; always 0', (s) =>
-    atOnce(s.commitCount),
-  ),
+  summary('commit_process_time', 'Always 0; Zabra has no such step', (s) => atOnce(s.commitCount)),
   detailed(
     'write_commitproc_time_ms',
     'Time to commit a write that a client sent to this server, in ms',
@@ -112,10 +108,10 @@ const MEASURED: readonly MetricSpec[] = [
     'Time that this server takes to answer a read from a client, in ms',
     (s) => s.readLatencyMs,
   ),
-  detailed('read_final_proc_time_ms', 'Time to answer a read; always 0', (s) =>
+  detailed('read_final_proc_time_ms', 'Always 0; Zabra has no such step', (s) =>
     atOnce(s.readLatencyMs.count),
   ),
-  detailed('write_final_proc_time_ms', 'Time to answer a write; always 0', (s) =>
+  detailed('write_final_proc_time_ms', 'Always 0; Zabra has no such step', (s) =>
     atOnce(s.updateLatencyMs.count),
   ),
   summary(

@@ -11,10 +11,9 @@
  * - A power failure (`cutPower`) first has the same effects as killing the process. Then each
  *   unsynced sector is kept, lost or torn. Each unsynced name change is kept or undone
  *   (`disk-file`, `disk-names`).
- * - If a sync fails, the request completes with an error and skips its remaining steps. Unsynced
- *   data in that directory is affected as by a power failure, and later reads see the result. Later
- *   requests never complete, and the process must exit. However, if the request has `mayFail`, it
- *   only skips its remaining steps.
+ * - If a sync fails, the request returns an error and skips its remaining steps. With `mayFail`,
+ *   nothing else happens. Otherwise, unsynced data in the request's directory may be lost or torn,
+ *   as in a power failure. No later request completes, and the process must exit.
  * - A read may fail, with no other effect.
  * - Files may be damaged from outside (`file-damage`).
  * - Requests take time and occasionally stall.
