@@ -8,7 +8,7 @@ import { SaslUsers } from '../ops/sasl-users.ts';
 import type { SchemeOptions } from '../ops/state-options.ts';
 import type { AuthenticationConfig } from '../peer/api/authentication-config.ts';
 import type { QuorumAuthConfig } from '../peer/api/quorum-auth-config.ts';
-import { ConfigError, EXIT_UNEXPECTED } from './config-error.ts';
+import { ConfigError, refusal } from './config-error.ts';
 import type { ConfigValues } from './config-values.ts';
 import { findSection, kerberosLogin, neededSection, usersOf } from './jaas-sections.ts';
 import { memberPrincipals, saslNames } from './kerberos-settings.ts';
@@ -157,10 +157,7 @@ export function quorumAuthConfig(values: ConfigValues): QuorumAuthConfig | null 
   const userName = logins[0]?.get('username') ?? '';
   const password = logins[0]?.get('password');
   if (userName === '' || password === undefined) {
-    throw new ConfigError(
-      `Cannot use ${where}: expected a username and a password`,
-      EXIT_UNEXPECTED,
-    );
+    throw refusal(`Cannot use ${where}: expected a username and a password`);
   }
   if (values.get('fips-mode') === true) {
     throw new ConfigError('Cannot use quorum.auth.enableSasl=true with fips-mode=true');

@@ -11,7 +11,7 @@
  * never quotes the line, because the line may contain a password.
  */
 
-import { ConfigError, EXIT_UNEXPECTED } from './config-error.ts';
+import { refusal } from './config-error.ts';
 
 export interface LoginModule {
   readonly className: string;
@@ -58,25 +58,18 @@ function readModule(tokens: Tokens, property: (name: string) => string | undefin
   const className = tokens.text('the class of a login module');
   const flag = tokens.text('a control flag');
   if (!FLAGS.has(flag.toLowerCase())) tokens.fail(`one of ${[...FLAGS].join(', ')}`);
+  const expand = (_: string, name: string): string => {
+    if (name === '/') return '/';
+    return property(name) ?? tokens.fail('the name of a defined system property');
+  };
   const options = new Map<string, string>();
   while (!tokens.takes(';')) {
     const name = tokens.text('the name of an option, or ";"');
     tokens.symbol('=');
     const value = tokens.text('the value of an option');
-    options.set(name, expanded(value, property, tokens));
+    options.set(name, value.replaceAll(/\$\{([^}]*)\}/g, expand));
   }
   return { className, options };
-}
-
-function expanded(
-  value: string,
-  property: (name: string) => string | undefined,
-  tokens: Tokens,
-): string {
-  return value.replaceAll(/\$\{([^}]*)\}/g, (_, name: string) => {
-    if (name === '/') return '/';
-    return property(name) ?? tokens.fail('the name of a defined system property');
-  });
 }
 
 interface Token {
@@ -118,7 +111,7 @@ class Tokens {
   }
 
   fail(wanted: string): never {
-    throw new ConfigError(`line ${this.#next.line}: expected ${wanted}`, EXIT_UNEXPECTED);
+    throw refusal(`line ${this.#next.line}: expected ${wanted}`);
   }
 
   get #next(): Token {

@@ -6,7 +6,7 @@
 
 import fs from 'node:fs';
 import { attempt } from './attempt.ts';
-import { ConfigError, EXIT_UNEXPECTED } from './config-error.ts';
+import { ConfigError, refusal } from './config-error.ts';
 import type { ConfigValues } from './config-values.ts';
 import { type LoginModule, parseJaas } from './jaas-file.ts';
 import { BUILT_IN } from './java-properties.ts';
@@ -95,10 +95,7 @@ export function neededSection(values: ConfigValues, key: SectionKey): JaasSectio
   if (section !== null) return section;
   const file = values.get('java.security.auth.login.config');
   const found = file === '' ? 'there is no JAAS file' : `"${file}" has no such section`;
-  throw new ConfigError(
-    `Cannot use the JAAS section "${values.get(key)}" of ${key}: ${found}`,
-    EXIT_UNEXPECTED,
-  );
+  throw refusal(`Cannot use the JAAS section "${values.get(key)}" of ${key}: ${found}`);
 }
 
 /** The sections of that file, by name. */

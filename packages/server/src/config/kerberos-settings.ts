@@ -5,7 +5,7 @@
 
 import { type NameRule, parsePrincipal, SaslNames } from '../ops/sasl-names.ts';
 import type { MemberPrincipals } from '../peer/api/member-principals.ts';
-import { ConfigError, EXIT_UNEXPECTED } from './config-error.ts';
+import { refusal } from './config-error.ts';
 import type { ConfigValues } from './config-values.ts';
 import { type KerberosLogin, kerberosLogin } from './jaas-sections.ts';
 import { type Krb5Settings, krb5Settings } from './krb5-settings.ts';
@@ -95,13 +95,10 @@ function memberLogins(values: ConfigValues): MemberLogins | null {
       mustDial: values.get('quorum.auth.learnerRequireSasl'),
     };
   }
-  const [server, learner] = [
-    values.get('quorum.auth.server.saslLoginContext'),
-    values.get('quorum.auth.learner.saslLoginContext'),
-  ];
-  throw new ConfigError(
+  const server = values.get('quorum.auth.server.saslLoginContext');
+  const learner = values.get('quorum.auth.learner.saslLoginContext');
+  throw refusal(
     `Cannot use the JAAS sections "${server}" and "${learner}": only one of them uses Kerberos`,
-    EXIT_UNEXPECTED,
   );
 }
 

@@ -12,7 +12,7 @@ import {
   SNAP_RETAIN_MIN,
   securitySettings,
 } from './build-settings.ts';
-import { ConfigError, EXIT_UNEXPECTED } from './config-error.ts';
+import { ConfigError, refusal } from './config-error.ts';
 import type { ConfigValues } from './config-values.ts';
 import { aboutFile, readConfiguration } from './configuration.ts';
 import { checkWritable, readProposed } from './dynamic-files.ts';
@@ -137,16 +137,14 @@ function checkMember(values: ConfigValues, myid: number | null, isListed: boolea
   const dataDir = values.get('dataDir');
   if (myid === null) throw new ConfigError(missingMyid(dataDir));
   if (!isListed) {
-    throw new ConfigError(
+    throw refusal(
       `My id ${myid} is not in the server list: correct the myid file or the list. A server ` +
         'must be listed in its own configuration, even before it is added or after it is removed',
-      EXIT_UNEXPECTED,
     );
   }
   if (values.get('extendedTypesEnabled') && myid > EXTENDED_SID_MAX) {
-    throw new ConfigError(
+    throw refusal(
       `My id ${myid} is above ${EXTENDED_SID_MAX}, the maximum with extendedTypesEnabled`,
-      EXIT_UNEXPECTED,
     );
   }
 }

@@ -88,7 +88,7 @@ async function runMerge(
   options: RecoverCommandOptions,
 ): Promise<void> {
   if (epoch !== null && settings.peer.ensemble === null) {
-    throw new ConfigError('A standalone server has no epoch: omit --epoch', EXIT_INVALID_CONFIG);
+    throw new ConfigError('A standalone server has no epoch: omit --epoch');
   }
   const lock = await claimData(configFile, settings);
   try {
@@ -119,7 +119,7 @@ async function recover(
   const lock = await claimData(configFile, settings);
   try {
     const plan = makePlan(await examineSurvivor(settings), wish);
-    if (typeof plan === 'string') throw new ConfigError(plan, EXIT_INVALID_CONFIG);
+    if (typeof plan === 'string') throw new ConfigError(plan);
     const dataDir = path.dirname(settings.edge.directories.snap);
     const name = zxidToHex(plan.zxid);
     const places = {

@@ -6,7 +6,7 @@
 
 import fs from 'node:fs';
 import process from 'node:process';
-import { ConfigError, EXIT_UNEXPECTED } from '../../config/config-error.ts';
+import { refusal } from '../../config/config-error.ts';
 import type { ServerSettings } from '../../config/settings.ts';
 import { type DataLock, lockData } from '../../host/data-lock.ts';
 import { readWatermark } from '../../log/watermark.ts';
@@ -50,7 +50,7 @@ export async function examineSurvivor(settings: ServerSettings) {
 }
 
 function refuse(why: string): never {
-  throw new ConfigError(`Cannot recover: ${why}`, EXIT_UNEXPECTED);
+  throw refusal(`Cannot recover: ${why}`);
 }
 
 /**

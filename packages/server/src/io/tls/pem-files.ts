@@ -8,7 +8,7 @@ import { X509Certificate } from 'node:crypto';
 import fs from 'node:fs';
 import { createSecureContext, DEFAULT_CIPHERS, type SecureContextOptions } from 'node:tls';
 import { attempt } from '../../config/attempt.ts';
-import { ConfigError, EXIT_UNEXPECTED } from '../../config/config-error.ts';
+import { type ConfigError, refusal } from '../../config/config-error.ts';
 import type { StorePassword, TlsIdentity } from '../../config/tls-settings.ts';
 import { expiryWarning, firstExpiry } from './certificate-expiry.ts';
 import { certificatesIn, isInValidity, pemBlocks, subjectOf } from './certificate-path.ts';
@@ -288,7 +288,7 @@ function readBytes(file: string, key: string): Buffer {
 }
 
 function unusable(file: string, key: string, reason: string): ConfigError {
-  return new ConfigError(`Cannot use "${file}" (${key}): ${reason}`, EXIT_UNEXPECTED);
+  return refusal(`Cannot use "${file}" (${key}): ${reason}`);
 }
 
 /** Falls back to OpenSSL's message, which names functions and never reveals contents. */
