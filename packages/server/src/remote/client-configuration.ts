@@ -38,6 +38,8 @@ const SASL = 'zookeeper.sasl.client';
 const SASL_SECTION = 'zookeeper.sasl.clientconfig';
 const SASL_SECTION_DEFAULT = 'Client';
 
+type StoreName = 'ssl.keyStore' | 'ssl.trustStore';
+type StoreReader<T> = (...args: Parameters<typeof readOwn>) => T;
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Its ConfigErrors show no secret. */
@@ -136,11 +138,12 @@ function tlsOf(values: ConfigValues) {
   if (revocationOf(values, 'ssl.') !== 'unchecked') {
     throw new ConfigError(
       'Cannot use ssl.crl and ssl.ocsp: the shell does not check certificate revocation',
-      EXIT_INVALID_CONFIG,
     );
   }
   const { ciphers, ...versions } = tlsProtocol(values, 'ssl.');
-  const security = asRefusal(() => storesOf(values));
+  // A store that cannot be used is a configuration error of the shell.
+  const security = tried(() => storesOf(values));
+  if (security instanceof ConfigError) throw new ConfigError(security.message, EXIT_INVALID_CONFIG);
   return {
     ...versions,
     verifyHostname: values.get('ssl.hostnameVerification'),
@@ -150,26 +153,11 @@ function tlsOf(values: ConfigValues) {
 }
 
 function storesOf(values: ConfigValues) {
-  const own = values.has('ssl.keyStore.location')
-    ? readOwn(
-        storeFile(values, 'ssl.keyStore'),
-        'ssl.keyStore',
-        storePassword(values, 'ssl.keyStore'),
-      )
-    : {};
-  const trusted = values.has('ssl.trustStore.location')
-    ? readAuthorities(
-        storeFile(values, 'ssl.trustStore'),
-        'ssl.trustStore',
-        storePassword(values, 'ssl.trustStore'),
-      )
-    : null;
+  const read = <T>(store: StoreName, reader: StoreReader<T>): T | null => {
+    if (!values.has(`${store}.location`)) return null;
+    return reader(storeFile(values, store), store, storePassword(values, store));
+  };
+  const own = read('ssl.keyStore', readOwn);
+  const trusted = read('ssl.trustStore', readAuthorities);
   return { ...own, ...(trusted === null ? {} : { ...trusted, ca: currentAnchors(trusted.ca) }) };
-}
-
-/** Reports a failure as a configuration error of the shell. */
-function asRefusal<T>(action: () => T): T {
-  const result = tried(action);
-  if (result instanceof ConfigError) throw new ConfigError(result.message, EXIT_INVALID_CONFIG);
-  return result;
 }

@@ -35,10 +35,7 @@ export function askWord(
       bytes += chunk.length;
       if (bytes > ANSWER_BYTES_MAX) fail(`its reply is too long (above ${ANSWER_BYTES_MAX} bytes)`);
     });
-    socket.on('error', (error) => {
-      clearTimeout(timer);
-      fail(error.message);
-    });
+    socket.on('error', (error) => fail(error.message));
     socket.on('close', () => {
       clearTimeout(timer);
       resolve(Buffer.concat(chunks).toString());

@@ -115,6 +115,7 @@ export async function askMember(place: MemberPlace, options: AskOptions): Promis
   const ask = (word: string): Promise<string> => {
     return askWord(place.host, place.port, word, ASK_MS_MAX, options.tls);
   };
+  const askAdmin: AskAdmin = (command) => adminAnswer(place, options.adminPort, command);
   let answer: string;
   try {
     answer = await ask('srvr');
@@ -127,7 +128,7 @@ export async function askMember(place: MemberPlace, options: AskOptions): Promis
   const known = { place, version: version?.replace(/-[0-9a-f]{40}.*$|,.*$/, '') ?? null, role };
   if (role === null) {
     // Only the AdminServer answers while a member does not serve.
-    const integrity = integrityOf(await factsOf(place, ask, options.adminPort));
+    const integrity = integrityOf(await factsOf(ask, askAdmin));
     const reason = whyNotServing(integrity);
     return { ...known, zxid: 0, clientCount: null, ...NOTHING, integrity, reason };
   }
@@ -137,10 +138,7 @@ export async function askMember(place: MemberPlace, options: AskOptions): Promis
     return { ...recent, ...known, zxid: parseZxid(zxid), clientCount, figures };
   }
   await pause(options.pauseMs ?? 0);
-  const [facts, digests] = await Promise.all([
-    factsOf(place, ask, options.adminPort),
-    digestsOf(place, ask, options.adminPort),
-  ]);
+  const [facts, digests] = await Promise.all([factsOf(ask, askAdmin), digestsOf(ask, askAdmin)]);
   const number = (name: string): number | null => {
     const text = facts.get(name);
     return text === undefined || text === '-1' ? null : Number(text);
@@ -207,31 +205,24 @@ function whyNotServing(integrity: Integrity | null): string {
 }
 
 type Ask = (word: string) => Promise<string>;
+type AskAdmin = (command: string) => ReturnType<typeof adminAnswer>;
 
 /** The values from `mntr`, without the `zk_` prefix. */
-async function factsOf(
-  place: MemberPlace,
-  ask: Ask,
-  adminPort: number | null,
-): Promise<ReadonlyMap<string, string>> {
+async function factsOf(ask: Ask, askAdmin: AskAdmin): Promise<ReadonlyMap<string, string>> {
   const text = await ask('mntr').catch(() => '');
   const lines = text.split('\n').filter((line) => line.startsWith('zk_'));
   if (lines.length > 0) {
     return new Map(lines.map((line) => line.slice('zk_'.length).split('\t') as [string, string]));
   }
-  const json = await adminAnswer(place, adminPort, 'monitor');
+  const json = await askAdmin('monitor');
   return new Map(Object.entries(json).map(([name, value]) => [name, String(value)]));
 }
 
-async function digestsOf(
-  place: MemberPlace,
-  ask: Ask,
-  adminPort: number | null,
-): Promise<ReadonlyMap<string, string>> {
+async function digestsOf(ask: Ask, askAdmin: AskAdmin): Promise<ReadonlyMap<string, string>> {
   const text = await ask('hash').catch(() => '');
   const found = [...text.matchAll(/^([0-9a-f]+): (-?\d+)$/gm)];
   if (found.length > 0) return new Map(found.map(([, zxid = '', digest = '']) => [zxid, digest]));
-  const { digests } = await adminAnswer(place, adminPort, 'hash');
+  const { digests } = await askAdmin('hash');
   if (!Array.isArray(digests)) return new Map();
   return new Map(
     digests.map(({ zxid, digest }: { zxid: number; digest: number }) => {
