@@ -7,6 +7,7 @@
 import { makeDirectory } from '../../config/make-directory.ts';
 import { lockData } from '../../host/data-lock.ts';
 import { EXECUTABLE } from '../../host/executable.ts';
+import { EXIT_FAILED, EXIT_INVALID } from '../terminal/exit.ts';
 import { LocalEnsemble } from './local-ensemble.ts';
 import {
   BASE_PORT_MAX,
@@ -23,9 +24,6 @@ export interface EnsembleOptions {
   readonly servers: string;
   readonly console: boolean;
 }
-
-const EXIT_FAILED = 1;
-const EXIT_INVALID = 2;
 
 export async function runEnsemble(options: EnsembleOptions): Promise<void> {
   const basePort = numberOf('--base-port', options.basePort, BASE_PORT_MAX);

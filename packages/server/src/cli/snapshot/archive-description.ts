@@ -6,12 +6,11 @@ import { earlierBackupOf } from '../../offline/archive/archive-layout.ts';
 import { rangeText } from '../../offline/archive/archive-reader.ts';
 import { breakText } from '../../offline/archive/archiver.ts';
 import { hex, isMissingOrCut, pathOf, readManifest } from '../../offline/archive/manifest.ts';
+import { say } from '../terminal/exit.ts';
 import { columns } from '../terminal/table.ts';
 
-type Say = (line: string) => void;
-
 /** Uses only the manifest and the file sizes; `verify` reads the contents. */
-export function describeArchive(archive: string, maxAge: number | null, say: Say): void {
+export function describeArchive(archive: string, maxAge: number | null): void {
   const ranges = readManifest(archive);
   const rows = ranges.flatMap(({ id, snapshots }) =>
     snapshots.map((one) => [

@@ -16,6 +16,7 @@ import { directoriesOf } from '../../offline/backup/directory-backup.ts';
 import { surveyBackup } from '../../offline/backup/directory-survey.ts';
 import { loadSnapshot } from '../../offline/backup/snapshot-backup.ts';
 import { isHistory, lastChangeMs } from '../../offline/stored-history.ts';
+import { say } from '../terminal/exit.ts';
 import { Progress } from '../terminal/progress.ts';
 import { columns } from '../terminal/table.ts';
 import { top } from '../tree/reading.ts';
@@ -24,21 +25,19 @@ import { describeArchive } from './archive-description.ts';
 
 const LARGEST_COUNT = 5;
 
-type Say = (line: string) => void;
-
 /** Rejects if it has seen damage, or if an archive is older than `maxAge` seconds. */
-export async function describe(backup: string, maxAge: number | null, say: Say): Promise<void> {
+export async function describe(backup: string, maxAge: number | null): Promise<void> {
   checkExists(backup);
   const archive = archiveAt(backup);
   if (archive === null && maxAge !== null) {
     throw new Error(`Cannot use --max-age with "${backup}": it requires a scheduled backup`);
   }
-  if (archive !== null) describeArchive(archive, maxAge, say);
-  else if (isHistory(backup)) describeDirectory(backup, say);
-  else await describeFile(backup, say);
+  if (archive !== null) describeArchive(archive, maxAge);
+  else if (isHistory(backup)) describeDirectory(backup);
+  else await describeFile(backup);
 }
 
-async function describeFile(file: string, say: Say): Promise<void> {
+async function describeFile(file: string): Promise<void> {
   const { state, notes } = loadSnapshot(file, { moment: null, acceptInexact: true });
   const { tree, sessions } = state.database;
   const { hi, lo, zxid } = state.digest();
@@ -51,7 +50,7 @@ async function describeFile(file: string, say: Say): Promise<void> {
   await top(subtree, LARGEST_COUNT, new Progress('Read'), (text) => say(text.trimEnd()));
 }
 
-function describeDirectory(place: string, say: Say): void {
+function describeDirectory(place: string): void {
   const directories = directoriesOf(place);
   const { snapshots, runs, damage } = surveyBackup(directories);
   const rows = snapshots.map(({ name, heldZxid }) => {

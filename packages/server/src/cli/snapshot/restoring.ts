@@ -10,6 +10,7 @@ import { loadBackup } from '../../offline/backup/backup.ts';
 import type { Wanted } from '../../offline/backup/snapshot-backup.ts';
 import type { StoredState } from '../../offline/stored-history.ts';
 import type { SessionFlags } from '../../remote/session.ts';
+import { say } from '../terminal/exit.ts';
 import { Progress } from '../terminal/progress.ts';
 import { MovingError } from '../../subtree/comparison.ts';
 import { openTarget } from '../tree/open-tree.ts';
@@ -25,14 +26,7 @@ export interface RestoreFlags extends SessionFlags, Wanted, FilesFlags, CopyFlag
 /** Matches a host without a port. */
 const ADDRESS = /^(?:localhost|\d+(?:\.\d+){3})(?:[,/]|$)/;
 
-type Say = (line: string) => void;
-
-export async function restore(
-  from: string,
-  to: string,
-  flags: RestoreFlags,
-  say: Say,
-): Promise<void> {
+export async function restore(from: string, to: string, flags: RestoreFlags): Promise<void> {
   const whole = { file: from, path: '/' };
   const { file, path } = fs.existsSync(from) ? whole : (insideFile(from) ?? whole);
   const root = path.replace(/(?<=.)\/$/, '');
@@ -58,7 +52,7 @@ export async function restore(
   say(`Read "${file}" up to its transaction ${hex(state.lastProcessedZxid)}${when}`);
   for (const text of damage) say(`Warning: ${text}. This does not affect the restored state`);
   for (const note of notes) say(note);
-  if (isLive) await restoreOver(stored, root, to, flags, say);
+  if (isLive) await restoreOver(stored, root, to, flags);
   else {
     await restoreFiles(file, stored, to, flags, say).catch((error: Error) => {
       if (!('syscall' in error)) throw error;
@@ -73,7 +67,6 @@ async function restoreOver(
   root: string,
   to: string,
   flags: RestoreFlags,
-  say: Say,
 ): Promise<void> {
   const target = await openTarget(to, flags);
   try {

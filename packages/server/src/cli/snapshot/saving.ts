@@ -44,7 +44,7 @@ export async function save(from: string, to: string, flags: SaveFlags, say: Say)
   if (!isStored && from.includes('/')) say('Ignoring the chroot: a backup holds the whole tree');
   if (schedule !== undefined) {
     if (isStored || to === '-') refuse('--schedule needs running servers and a directory');
-    await record(from, to, { ...flags, schedule }, say);
+    await record(from, to, { ...flags, schedule });
     return;
   }
   const { state, notes, damage } = isStored
@@ -74,10 +74,8 @@ function fileFor(to: string, zxid: number): string {
 
 /** A rebuilt ensemble uses its zxids again. A damaged file may be replaced. */
 function hasOtherState(file: string, state: StoredState['state']): boolean {
-  const [ours, theirs] = [
-    state.digest(),
-    orElse(null, () => readSnapshotFile(file).state.digest()),
-  ];
+  const ours = state.digest();
+  const theirs = orElse(null, () => readSnapshotFile(file).state.digest());
   return theirs !== null && (theirs.hi !== ours.hi || theirs.lo !== ours.lo);
 }
 

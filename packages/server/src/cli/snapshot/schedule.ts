@@ -18,6 +18,7 @@ import { Archiver } from '../../offline/archive/archiver.ts';
 import { Deadline } from '../../remote/deadline.ts';
 import type { FollowFlags } from '../../remote/recorder/following.ts';
 import { LiveRecording } from '../../remote/recorder/live-recording.ts';
+import { say } from '../terminal/exit.ts';
 import { serveMetrics } from './archive-metrics.ts';
 
 export interface ScheduleFlags extends FollowFlags {
@@ -27,8 +28,6 @@ export interface ScheduleFlags extends FollowFlags {
   readonly metrics?: HostPort;
 }
 
-type Say = (line: string) => void;
-
 const STEP_MS = 1000;
 const FIRST_STEP_MS = 100;
 
@@ -36,7 +35,6 @@ export async function record(
   servers: string,
   directory: string,
   flags: ScheduleFlags,
-  say: Say,
 ): Promise<void> {
   const archive = await prepareDirectory(directory, say);
   const over = new AbortController();
@@ -61,7 +59,7 @@ export async function record(
       const server = await serveMetrics(flags.metrics, () => writer.ranges, say);
       undo.push(() => server.close().closeAllConnections());
     }
-    await new Schedule({ servers, directory, archive, flags, writer, say }, over.signal).run();
+    await new Schedule({ servers, directory, flags, writer }, over.signal).run();
     if (failure !== null) throw new Error(failure);
   } catch (error) {
     throw new Error(`Cannot record into "${directory}": ${(error as Error).message}`, {
@@ -75,10 +73,8 @@ export async function record(
 interface Parts {
   readonly servers: string;
   readonly directory: string;
-  readonly archive: string;
   readonly flags: ScheduleFlags;
   readonly writer: ArchiveWriter;
-  readonly say: Say;
 }
 
 class Schedule {
@@ -96,7 +92,7 @@ class Schedule {
 
   /** The working directory is only a cache, so the first remedy for a failure is to empty it. */
   async run(): Promise<void> {
-    const { directory, say } = this.#parts;
+    const { directory } = this.#parts;
     for (;;) {
       makePrivateDirectory(workOf(directory));
       const failure = await this.#runRecorder();
@@ -110,7 +106,7 @@ class Schedule {
 
   /** Returns why the recorder must be replaced, or null after a signal. */
   async #runRecorder(): Promise<string | null> {
-    const { servers, directory, flags, writer, say } = this.#parts;
+    const { servers, directory, flags, writer } = this.#parts;
     const recording = new LiveRecording(servers, directory, flags);
     const deadline = new Deadline(flags.timeout * 1000, say);
     const giveUp = (): void => deadline.giveUp('Interrupted by a signal');
@@ -132,7 +128,7 @@ class Schedule {
   }
 
   async #loop(recording: LiveRecording, archiver: Archiver): Promise<string | null> {
-    const { directory, archive, flags } = this.#parts;
+    const { directory, writer, flags } = this.#parts;
     const isLost = (): boolean => !fs.existsSync(workOf(directory));
     for (;;) {
       const isLast = this.#over.aborted;
@@ -140,7 +136,7 @@ class Schedule {
         if (!isLost()) throw error;
       });
       if (isLost()) {
-        if (fs.existsSync(archive)) return 'the working directory was deleted';
+        if (fs.existsSync(writer.directory)) return 'the working directory was deleted';
         throw new Error('the archive was moved or deleted');
       }
       if (isLast) return null;
@@ -156,7 +152,7 @@ class Schedule {
   }
 
   #onRecorded(recording: LiveRecording): void {
-    const { directory, flags, writer, say } = this.#parts;
+    const { directory, flags, writer } = this.#parts;
     this.#recordedMs = performance.now();
     this.#hasRecorded = true;
     recording.purge(writer.range?.lastZxid ?? 0);

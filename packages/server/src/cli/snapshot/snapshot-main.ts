@@ -45,16 +45,14 @@ export function snapshotCommand(): Command {
       parseSeconds,
     )
     .action((backup: string, { maxAge }: { readonly maxAge?: number }) =>
-      run(() => describe(backup, maxAge ?? null, say)),
+      run(() => describe(backup, maxAge ?? null)),
     );
   withMoment(program.command('verify <backup>'))
     .summary('Check a backup for damage')
     .description(
       'Check a backup for damage. With --at, check only the files needed to restore that point.',
     )
-    .action((backup: string, flags: Typed<Wanted>) =>
-      run(() => verify(backup, withParsed(flags), say)),
-    );
+    .action((backup: string, flags: Typed<Wanted>) => run(() => verify(backup, withParsed(flags))));
   withCounters(withMoment(withSession(program.command('restore <backup> <to>'))))
     .summary('Restore a backup')
     .description(
@@ -65,7 +63,7 @@ export function snapshotCommand(): Command {
     .option('--keep-sessions', 'Restore sessions too; unsafe if there were writes after the backup')
     .option('--yes', 'Confirm a restore to running servers, which deletes znodes not in the backup')
     .action((from: string, to: string, flags: Typed<RestoreFlags>) =>
-      run(() => restore(from, to, withParsed(flags), say)),
+      run(() => restore(from, to, withParsed(flags))),
     );
   return withExamples(program, EXAMPLES);
 }

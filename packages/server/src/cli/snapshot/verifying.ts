@@ -13,12 +13,11 @@ import { directoriesOf } from '../../offline/backup/directory-backup.ts';
 import { surveyBackup } from '../../offline/backup/directory-survey.ts';
 import type { Wanted } from '../../offline/backup/snapshot-backup.ts';
 import { isHistory } from '../../offline/stored-history.ts';
+import { say } from '../terminal/exit.ts';
 
-type Say = (line: string) => void;
-
-export async function verify(backup: string, wanted: Wanted, say: Say): Promise<void> {
+export async function verify(backup: string, wanted: Wanted): Promise<void> {
   checkExists(backup);
-  if (wanted.moment === null) refuseDamage(backup, damageIn(backup, say));
+  if (wanted.moment === null) refuseDamage(backup, damageIn(backup));
   const { state, notes, damage } = await loadBackup(backup, wanted);
   refuseDamage(backup, damage);
   const { nodes } = state.database.tree;
@@ -27,7 +26,7 @@ export async function verify(backup: string, wanted: Wanted, say: Say): Promise<
   for (const note of notes) say(note);
 }
 
-function damageIn(backup: string, say: Say): readonly string[] {
+function damageIn(backup: string): readonly string[] {
   const archive = archiveAt(backup);
   if (archive === null) return isHistory(backup) ? surveyBackup(directoriesOf(backup)).damage : [];
   const ranges = readManifest(archive);
@@ -36,7 +35,7 @@ function damageIn(backup: string, say: Say): readonly string[] {
     if (before !== undefined) say(breakText(before, range));
   }
   const earlier = earlierBackupOf(archive);
-  const ofEarlier = earlier === null ? [] : damageIn(earlier, say);
+  const ofEarlier = earlier === null ? [] : damageIn(earlier);
   return [
     ...ofEarlier.map((damage) => `in "${earlier}", ${damage}`),
     ...ranges.flatMap((range) => verifyRange(archive, range)),

@@ -6,7 +6,7 @@ import process from 'node:process';
 import { Deadline } from '../../../remote/deadline.ts';
 import { EnsembleView, type ViewOptions } from '../../../remote/ensemble-view.ts';
 import { type SessionFlags, wordTlsOf } from '../../../remote/session.ts';
-import { endWith } from '../../terminal/exit.ts';
+import { endWith, say } from '../../terminal/exit.ts';
 import { readMemberCount } from './member-count.ts';
 import { type ChangeOptions, join, type LeaveOptions, leave } from './membership-change.ts';
 import { type BackupOptions, backUp } from './pod-backup.ts';
@@ -34,8 +34,6 @@ export type BackupFlags = ChangeFlags & Omit<BackupOptions, 'servers'>;
 
 /** A new attempt then reports why the last one failed. */
 const CONNECT_MS_MAX = 10_000;
-
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
 export function runLeave(flags: LeaveFlags): Promise<void> {
   return change(flags, (view, options) => leave(view, { ...flags, ...options }));
@@ -85,7 +83,7 @@ async function resolves(host: string): Promise<boolean> {
 export function runBackup(flags: BackupFlags): Promise<void> {
   return withDeadline(flags, (deadline) => {
     useLogins(process.env);
-    return backUp({ ...flags, ...viewOptions(flags) }, deadline, say);
+    return backUp({ ...flags, ...viewOptions(flags) }, deadline);
   });
 }
 

@@ -12,6 +12,7 @@ import { hex } from '../../../offline/archive/manifest.ts';
 import { writeSnapshot } from '../../../offline/backup/snapshot-output.ts';
 import type { Deadline } from '../../../remote/deadline.ts';
 import { type FollowFlags, takeCopy } from '../../../remote/recorder/following.ts';
+import { say } from '../../terminal/exit.ts';
 
 export interface BackupOptions extends FollowFlags {
   readonly servers: string;
@@ -26,10 +27,8 @@ export interface BackupOptions extends FollowFlags {
 
 const SOURCE = 'source';
 
-type Say = (line: string) => void;
-
 /** Rejects if the backup fails, and leaves no partial backup. */
-export async function backUp(options: BackupOptions, deadline: Deadline, say: Say): Promise<void> {
+export async function backUp(options: BackupOptions, deadline: Deadline): Promise<void> {
   const { servers, to } = options;
   if (options.dryRun === true) {
     say(`Would back up ${servers} into "${to}"`);
@@ -52,14 +51,14 @@ export async function backUp(options: BackupOptions, deadline: Deadline, say: Sa
     fs.rmSync(work, { recursive: true, force: true });
   }
   say(`Backed up to "${path.join(to, name)}"`);
-  dropOld(options, name, say);
+  dropOld(options, name);
 }
 
 /**
  * Names begin with the time. The new backup stays even if the clock was set back. So does one
  * with a higher zxid, because the ensemble has then lost its data.
  */
-function dropOld({ to, keep, source = '' }: BackupOptions, newest: string, say: Say): void {
+function dropOld({ to, keep, source = '' }: BackupOptions, newest: string): void {
   const isOther = (name: string) => name !== newest && /^zookeeper-\d{8}T\d{6}Z-0x/.test(name);
   const isOwn = (name: string) => sourceOf(path.join(to, name)) === source;
   const zxidOf = (name: string) => BigInt(/0x[\da-f]+/.exec(name)?.[0] ?? 0);
