@@ -146,10 +146,10 @@ function evaluate(
   spelt: 'key' | 'property',
   values: ConfigValues,
 ): Evaluation {
-  const own = rowOf(Object.values<ConfigKey<unknown>>(KEYS), name, spelt);
+  const own = Object.values<ConfigKey<unknown>>(KEYS).find((row) => row[spelt] === name);
   if (own !== undefined) return readable(own, values) ?? HONOURED;
   if (FAMILY.test(name)) return HONOURED;
-  const accepted = rowOf(ACCEPTED_KEYS, name, spelt);
+  const accepted = ACCEPTED_KEYS.find((row) => row[spelt] === name);
   if (accepted !== undefined) {
     const bad = readable(accepted, values);
     if (bad !== null) return bad;
@@ -164,14 +164,6 @@ function evaluate(
     return { verdict: 'no effect', reason: 'Zabra does not use keys with this prefix' };
   }
   return { verdict: 'unknown', reason: '' };
-}
-
-function rowOf<Row extends ConfigKey<unknown>>(
-  rows: readonly Row[],
-  name: string,
-  spelt: 'key' | 'property',
-): Row | undefined {
-  return rows.find((row) => row[spelt] === name);
 }
 
 /** Null when the server can read the value. */

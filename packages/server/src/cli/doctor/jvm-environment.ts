@@ -117,9 +117,7 @@ export function readAssignments(
 function valueOf(text: string, variables: ReadonlyMap<string, string>): string | null {
   let value = '';
   let at = 0;
-  PARTS.lastIndex = 0;
-  for (let part = PARTS.exec(text); part !== null; part = PARTS.exec(text)) {
-    const [whole, single, double, plain] = part;
+  for (const [whole, single, double, plain] of text.matchAll(PARTS)) {
     value += single ?? expanded((double ?? plain ?? '').replaceAll(/\\(.)/g, '$1'), variables);
     at += whole.length;
   }

@@ -85,7 +85,8 @@ function witnessOf(
   // Apache keeps its old log, with any discarded tail, when it receives a snapshot.
   const snapshot = lastBelow(source.snapshots.map(zxidOf), next);
   if (epochOf(next) !== epoch || snapshot >= first) return null;
-  const zxid = Math.max(snapshot, lastBelow([...starts, ...runs.map(lastOf)], first));
+  const ends = runs.map(({ lastZxid }) => lastZxid);
+  const zxid = Math.max(snapshot, lastBelow([...starts, ...ends], first));
   if (zxid === ZXID_NONE) return null;
   if (runs.some((run) => run.firstZxid === first && run.afterZxid === zxid)) {
     return { zxid, proof: 'proven' };
@@ -166,8 +167,4 @@ function isMark(zxid: number): boolean {
 
 function zxidOf({ zxid }: { readonly zxid: number }): number {
   return zxid;
-}
-
-function lastOf({ lastZxid }: { readonly lastZxid: number }): number {
-  return lastZxid;
 }

@@ -84,7 +84,8 @@ async function setSubtree(
  */
 export function parseAcl(text: string, complain: (line: string) => void): Acl[] {
   const acls: Acl[] = [];
-  for (const part of splitAtCommas(text)) {
+  // A trailing comma adds no entry, but an empty string is one malformed entry.
+  for (const part of text.replace(/,+$/, '').split(',')) {
     const first = part.indexOf(':');
     const last = part.lastIndexOf(':');
     if (first === last) {
@@ -112,11 +113,4 @@ export function escapeJute(text: string): string {
   return text.replaceAll(/[\0\n\r,}%]/g, (character) => {
     return `%${character.charCodeAt(0).toString(16).padStart(2, '0').toUpperCase()}`;
   });
-}
-
-/** A trailing comma adds no entry, but an empty string is one malformed entry. */
-function splitAtCommas(text: string): string[] {
-  const parts = text.split(',');
-  while (parts.length > 1 && parts.at(-1) === '') parts.pop();
-  return parts;
 }

@@ -40,10 +40,8 @@ export const READ_COMMANDS: Commands = {
     wordsMin: 1,
     async run(context, args) {
       const { client, printer } = context;
-      const {
-        words: [path = ''],
-        options,
-      } = args;
+      const { words, options } = args;
+      const [path = ''] = words;
       warnOldForm(context, args, 'get [-s] [-w] path');
       checkPath(path);
       const { data, stat } = await client.getData(path, { watch: watchOf(context, args) });
@@ -72,10 +70,8 @@ export const READ_COMMANDS: Commands = {
     options: '?swR',
     async run(context, args) {
       const { client, printer } = context;
-      const {
-        words: [path],
-        options,
-      } = args;
+      const { words, options } = args;
+      const [path] = words;
       if (options.has('?')) printer.raw(LS_HELP);
       if (path === undefined) throw context.usage();
       warnOldForm(context, args, 'ls [-w] path');

@@ -53,10 +53,8 @@ export const WRITE_COMMANDS: Commands = {
     options: 'sv:b',
     wordsMin: 2,
     async run({ client, printer }, args) {
-      const {
-        words: [path = '', text = ''],
-        options,
-      } = args;
+      const { words, options } = args;
+      const [path = '', text = ''] = words;
       const data = options.has('b') ? base64Bytes(text) : text;
       const version = intOption(args, 'v');
       checkPath(path);

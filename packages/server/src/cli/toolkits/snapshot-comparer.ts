@@ -87,17 +87,13 @@ export async function runSnapshotComparer(args: readonly string[]): Promise<void
   say('All layers compared.');
 
   function choose(word: string, depth: number): number {
-    if (word === '') {
-      layer(depth);
-      say('');
-      return depth + 1;
-    }
     if (word.startsWith('/')) {
       compareSubtree(word, [left, right], limits);
       say('');
       return depth;
     }
-    const asked = /^\d{1,9}$/.test(word) ? Number(word) : -1;
+    const typed = /^\d{1,9}$/.test(word) ? Number(word) : -1;
+    const asked = word === '' ? depth : typed;
     if (asked < 0 || asked > depthMax) {
       say(`Depth must be in range [0, ${depthMax}]`);
       return depth;

@@ -4,11 +4,12 @@
  */
 
 import process from 'node:process';
-import { baseName, int64Hex, JuteWriter, zxidToHex } from '@zabra/protocol';
+import { baseName, int64Hex, zxidToHex } from '@zabra/protocol';
 import { dateText } from '../../config/calendar.ts';
 import { EXIT_INVALID_CONFIG } from '../../config/config-error.ts';
 import { zxidOfSnapshotName } from '../../log/file-names.ts';
 import { readSnapshotFile, type SnapshotFile } from '../../offline/snapshot-file.ts';
+import { storedData } from '../../subtree/stored-tree.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
 import { preorder, subtreeTotals } from './subtree-walk.ts';
 
@@ -65,13 +66,11 @@ function* refsOf({ nodes }: DataTree): Generator<number> {
   }
 }
 
-function znodeText({ nodes }: DataTree, ref: number, showsData: boolean): string {
+function znodeText(tree: DataTree, ref: number, showsData: boolean): string {
+  const { nodes } = tree;
   const hex = (text: string): string => `0x${text.padStart(HEX_DIGITS, '0')}`;
   const zxid = (value: number): string => hex(zxidToHex(value));
-  const w = new JuteWriter(256);
-  nodes.writeData(ref, w);
-  const length = nodes.dataBytes(ref);
-  const data = Buffer.from(w.buffer.subarray(4, 4 + length)).toString('base64');
+  const data = Buffer.from(storedData(tree, ref) ?? []);
   return (
     `----\n${nodes.path(ref) || '/'}\n` +
     `  cZxid = ${zxid(nodes.czxid(ref))}\n` +
@@ -83,7 +82,7 @@ function znodeText({ nodes }: DataTree, ref: number, showsData: boolean): string
     `  dataVersion = ${nodes.version(ref)}\n` +
     `  aclVersion = ${nodes.aversion(ref)}\n` +
     `  ephemeralOwner = ${hex(int64Hex(nodes.ownerHi(ref), nodes.ownerLo(ref)))}\n` +
-    (showsData ? `  data = ${data}\n` : `  dataLength = ${Math.max(0, length)}\n`)
+    (showsData ? `  data = ${data.toString('base64')}\n` : `  dataLength = ${data.length}\n`)
   );
 }
 

@@ -13,7 +13,11 @@ import type { BackupFlags, JoinFlags, LeaveFlags, ScaleFlags } from './change-ma
 import type { StartFlags } from './start-main.ts';
 
 const CONFIG = '/etc/zookeeper/config';
-const PASSWORD_FILE = '/etc/zookeeper/admin/password';
+const PASSWORD_OPTION = [
+  '--admin-password-file <file>',
+  'File with the password of the user "super"',
+  '/etc/zookeeper/admin/password',
+] as const;
 
 const EXAMPLES = ['zabra k8s start --members 3', 'zabra k8s leave --replicas 3 --dry-run'];
 
@@ -124,11 +128,7 @@ function withPorts(command: Command): Command {
     .option('--client-port <port>', 'Plaintext client port; 0 disables it', count, 2181)
     .option('--quorum-port <port>', 'Port that followers and observers connect to', count, 2888)
     .option('--election-port <port>', 'Port for leader elections', count, 3888)
-    .option(
-      '--admin-password-file <file>',
-      'File with the password of the user "super"',
-      PASSWORD_FILE,
-    );
+    .option(...PASSWORD_OPTION);
 }
 
 /** Adds the options for connecting to a running ensemble and changing it. */
@@ -140,11 +140,7 @@ function withChange(command: Command): Command {
   if (!command.options.some(({ long }) => long === '--client-port')) {
     command
       .option('--client-port <port>', 'Client port to use if a server.N line has none', count, 2181)
-      .option(
-        '--admin-password-file <file>',
-        'File with the password of the user "super"',
-        PASSWORD_FILE,
-      );
+      .option(...PASSWORD_OPTION);
   }
   return command;
 }
