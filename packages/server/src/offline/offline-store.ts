@@ -8,11 +8,11 @@ import { Prng, ZXID_NONE } from '@zabra/protocol';
 import type { ServerSettings } from '../config/settings.ts';
 import { loadSettings } from '../config/zoo-cfg.ts';
 import { type Fences, FileDisk } from '../io/disk/file-disk.ts';
-import { FileReader } from '../io/disk/file-reader.ts';
+import { type DirectoryPaths, FileReader, type OnCompletion } from '../io/disk/file-reader.ts';
 import { FrozenReader } from '../io/disk/frozen-reader.ts';
 import { OverlayDisk } from '../io/disk/overlay-disk.ts';
 import { nodeHashes } from '../io/hashes.ts';
-import type { DiskDirectory, DiskReader, DiskRequest } from '../log/disk.ts';
+import type { DiskReader, DiskRequest } from '../log/disk.ts';
 import { isSegmentName } from '../log/file-names.ts';
 import { RECORD_BYTES_MAX } from '../log/segment-reader.ts';
 import { Storage } from '../log/storage.ts';
@@ -147,9 +147,6 @@ export class OfflineStore {
   }
 }
 
-type OnCompletion = (token: number, error: string | null) => void;
-type DirectoryPaths = Readonly<Record<DiskDirectory, string>>;
-
 interface OfflineDisk {
   readonly reader: DiskReader;
   submit(request: DiskRequest): void;
@@ -199,7 +196,7 @@ export class DryRunDisk implements OfflineDisk {
 /** The directories must be locked. */
 export class RealDisk implements OfflineDisk {
   readonly #disk: FileDisk;
-  #done: { readonly token: number; readonly error: string | null }[] = [];
+  readonly #done: { readonly token: number; readonly error: string | null }[] = [];
   #wake: (() => void) | null = null;
 
   constructor(paths: DirectoryPaths, fences: Fences) {
@@ -224,9 +221,7 @@ export class RealDisk implements OfflineDisk {
         this.#wake = resolve;
       });
     }
-    const done = this.#done;
-    this.#done = [];
-    for (const { token, error } of done) onDone(token, error);
+    for (const { token, error } of this.#done.splice(0)) onDone(token, error);
   }
 
   async close(): Promise<void> {

@@ -2,7 +2,6 @@
 
 import path from 'node:path';
 import { ZXID_NONE } from '@zabra/protocol';
-import { FileReader } from '../io/disk/file-reader.ts';
 import { nodeHashes } from '../io/hashes.ts';
 import { zxidOfSnapshotName } from '../log/file-names.ts';
 import type { SnapshotDigest } from '../log/snapshot-format.ts';
@@ -12,6 +11,7 @@ import { ReplicatedState } from '../ops/replicated-state.ts';
 import type { DataTree } from '../tree/data-tree.ts';
 import type { SessionTable } from '../tree/session-table.ts';
 import { anyOptions } from './offline-store.ts';
+import { withReader } from './with-reader.ts';
 
 export interface SnapshotFile {
   readonly state: ReplicatedState;
@@ -25,19 +25,16 @@ export interface SnapshotFile {
 /** Throws if the snapshot is damaged. */
 export function readSnapshotFile(file: string): SnapshotFile {
   const [directory, name] = [path.dirname(path.resolve(file)), path.basename(file)];
-  const reader = new FileReader({ snap: directory, log: directory });
   const state = new ReplicatedState(anyOptions().state, nodeHashes);
   const load = state.beginLoad();
-  const snapshot = new SnapshotReader(new SnapshotSource(reader, name), load);
-  try {
+  const { error, tail, headerZxid } = withReader({ snap: directory, log: directory }, (reader) => {
+    const snapshot = new SnapshotReader(new SnapshotSource(reader, name), load);
     snapshot.step(Number.POSITIVE_INFINITY);
-  } finally {
-    reader.close();
-  }
-  const { error, tail } = snapshot;
+    return snapshot;
+  });
   if (error !== null) throw new Error(`Cannot read "${file}": ${error}`);
   const digest = tail?.digest ?? null;
-  const named = snapshot.headerZxid === ZXID_NONE ? zxidOfSnapshotName(name) : snapshot.headerZxid;
+  const named = headerZxid === ZXID_NONE ? zxidOfSnapshotName(name) : headerZxid;
   load.install(named === ZXID_NONE ? (tail?.lastProcessedZxid ?? digest?.zxid ?? 0) : named);
   const { tree, sessions } = state.database;
   return { state, tree, sessions, name, digest };

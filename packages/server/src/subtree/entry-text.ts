@@ -5,6 +5,7 @@
  */
 
 import { isUtf8 } from 'node:buffer';
+import { orElse } from '../config/attempt.ts';
 import { aclWord } from './acl-text.ts';
 import { aclKey, OPEN_KEY } from './comparison.ts';
 import type { Znode } from './znode.ts';
@@ -138,9 +139,5 @@ function readLine(text: string): Value | typeof UNREAD {
 }
 
 function readJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return UNREAD;
-  }
+  return orElse(UNREAD, () => JSON.parse(text));
 }

@@ -12,10 +12,10 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { DataDirectories } from '../../config/data-directories.ts';
 import { makeDirectory, makeDurably, syncPath } from '../../config/make-directory.ts';
-import { FileReader } from '../../io/disk/file-reader.ts';
 import { LOCK_FILE } from '../../io/lock/lock-socket.ts';
 import { parseKeptName } from '../../log/file-names.ts';
 import { isMediaError, TolerantReader } from '../../log/media-errors.ts';
+import { withReader } from '../../offline/with-reader.ts';
 
 const { COPYFILE_EXCL, COPYFILE_FICLONE } = fs.constants;
 
@@ -59,18 +59,15 @@ function copyFile(from: string, to: string): void {
 
 /** Unreadable blocks become invalid bytes, so the copy is damaged in the same places. */
 function copyReadable(from: string, to: string): void {
-  const files = new FileReader({ log: path.dirname(from), snap: path.dirname(from) });
-  const reader = new TolerantReader(files);
   const chunk = new Uint8Array(1 << 20);
   fs.writeFileSync(to, '');
-  try {
+  withReader({ log: path.dirname(from), snap: path.dirname(from) }, (files) => {
+    const reader = new TolerantReader(files);
     for (let at = 0, count = chunk.length; count === chunk.length; at += count) {
       count = reader.read('log', path.basename(from), at, chunk);
       fs.appendFileSync(to, chunk.subarray(0, count));
     }
-  } finally {
-    files.close();
-  }
+  });
 }
 
 /**

@@ -16,6 +16,7 @@ import {
 } from '../../config/dynamic-files.ts';
 import { decodeProperties } from '../../config/properties-file.ts';
 import type { StoreConfig } from '../../peer/api/ready.ts';
+import type { OnCompletion } from './file-reader.ts';
 
 const MODE_BITS = 0o777;
 /** For files that contain only server lines. */
@@ -24,15 +25,11 @@ const PUBLIC_MODE = 0o644;
 export class ConfigFiles {
   readonly #configFile: string;
   readonly #sid: number;
-  readonly #onDone: (token: number, error: string | null) => void;
+  readonly #onDone: OnCompletion;
   #running = Promise.resolve();
 
   /** `configFile` is the path of zoo.cfg, absolute; `sid` is this server's. */
-  constructor(
-    configFile: string,
-    sid: number,
-    onDone: (token: number, error: string | null) => void,
-  ) {
+  constructor(configFile: string, sid: number, onDone: OnCompletion) {
     this.#configFile = configFile;
     this.#sid = sid;
     this.#onDone = onDone;
@@ -106,10 +103,5 @@ async function syncDirectory(directory: string): Promise<void> {
     if (error.code === 'EACCES') return null;
     throw error;
   });
-  if (handle === null) return;
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await handle?.sync().finally(() => handle.close());
 }

@@ -327,11 +327,7 @@ export class DiskChannel {
 /** Syncing needs only read access, for example to an old log of another user's server. */
 async function syncUnwritable(file: string): Promise<void> {
   const fd = await open(file, O_RDONLY);
-  try {
-    await fsync(fd);
-  } finally {
-    await close(fd);
-  }
+  await fsync(fd).finally(() => close(fd));
 }
 
 function isDenied(error: unknown): boolean {

@@ -16,15 +16,19 @@ import { isUnsupported, makeStage } from './direct-file.ts';
 
 const { O_DIRECT, O_RDONLY } = fs.constants;
 
+export type DirectoryPaths = Readonly<Record<DiskDirectory, string>>;
+/** Reports that the request with this token has completed, with an error or with null. */
+export type OnCompletion = (token: number, error: string | null) => void;
+
 export class FileReader implements DiskReader {
   readonly decompressors = decompressors;
-  readonly #paths: Readonly<Record<DiskDirectory, string>>;
+  readonly #paths: DirectoryPaths;
   #openDirectory: DiskDirectory | null = null;
   #openName = '';
   /** Invariant: -1 exactly when no file is open. */
   #fd = -1;
 
-  constructor(paths: Readonly<Record<DiskDirectory, string>>) {
+  constructor(paths: DirectoryPaths) {
     this.#paths = paths;
   }
 
@@ -79,16 +83,13 @@ export class FileReader implements DiskReader {
  * file, because files may be created or removed between reads.
  */
 export class FileReads {
-  readonly #paths: Readonly<Record<DiskDirectory, string>>;
-  readonly #onDone: (token: number, error: string | null) => void;
+  readonly #paths: DirectoryPaths;
+  readonly #onDone: OnCompletion;
   #running = Promise.resolve();
   /** Aligned memory for reads that bypass the page cache; made for the first one. */
   #stage: Uint8Array | null = null;
 
-  constructor(
-    paths: Readonly<Record<DiskDirectory, string>>,
-    onDone: (token: number, error: string | null) => void,
-  ) {
+  constructor(paths: DirectoryPaths, onDone: OnCompletion) {
     this.#paths = paths;
     this.#onDone = onDone;
   }

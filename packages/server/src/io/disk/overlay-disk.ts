@@ -8,13 +8,7 @@
  */
 
 import { assert, EMPTY_BYTES, unreachable } from '@zabra/protocol';
-import type {
-  DiskDirectory,
-  DiskReader,
-  DiskRequest,
-  ReadFile,
-  WriteFile,
-} from '../../log/disk.ts';
+import type { DiskDirectory, DiskReader, DiskRequest, WriteFile } from '../../log/disk.ts';
 
 /** Maximum size of a file that is written to. */
 const WRITTEN_BYTES_MAX = 1 << 20;
@@ -94,20 +88,21 @@ export class OverlayDisk implements DiskReader {
   }
 
   #carryOut(request: DiskRequest): void {
-    const overlay = this.#overlays[request.directory];
+    const { directory } = request;
+    const overlay = this.#overlays[directory];
     switch (request.kind) {
       case 'sync':
         return;
       case 'read':
-        request.bytesRead = this.#readAll(request);
+        request.bytesRead = this.read(directory, request.name, request.position, request.target);
         return;
       case 'remove':
-        return this.#remove(request.directory, request.names, request);
+        return this.#remove(directory, request.names, request);
       case 'truncate':
-        overlay.set(request.name, this.#cut(request.directory, request.name, request.bytes));
+        overlay.set(request.name, this.#cut(directory, request.name, request.bytes));
         break;
       case 'finish':
-        overlay.set(request.to, this.#find(request.directory, request.name));
+        overlay.set(request.to, this.#find(directory, request.name));
         overlay.set(request.name, null);
         break;
       case 'replace':
@@ -129,10 +124,6 @@ export class OverlayDisk implements DiskReader {
     const present = names.filter((name) => this.sizeBytes(directory, name) >= 0);
     for (const name of present) this.#overlays[directory].set(name, null);
     if (present.length > 0) this.changes.push(request);
-  }
-
-  #readAll({ directory, name, position, target }: ReadFile): number {
-    return this.read(directory, name, position, target);
   }
 
   #find(directory: DiskDirectory, name: string): Overlaid {

@@ -61,8 +61,6 @@ export class DirectoryLock {
   /** Null where the file system has no sockets. */
   readonly #socket: LockSocket | null;
   readonly #isNew: boolean;
-  /** Releases the directory when the process exits normally. */
-  readonly #onExit: () => void;
 
   private constructor(directory: string, lease: Lease, socket: LockSocket | null, isNew: boolean) {
     this.fence = lease;
@@ -70,8 +68,7 @@ export class DirectoryLock {
     this.#directory = directory;
     this.#lease = lease;
     this.#socket = socket;
-    this.#onExit = () => this.#freeAtOnce();
-    process.once('exit', this.#onExit);
+    process.once('exit', this.#freeAtOnce);
   }
 
   /** Rejects if no mark can be created, because other processes could not detect the lock. */
@@ -100,14 +97,15 @@ export class DirectoryLock {
    * For a process that keeps running. Restores the directory to the state in which it was found.
    */
   async release(): Promise<void> {
-    process.off('exit', this.#onExit);
+    process.off('exit', this.#freeAtOnce);
     // If the lease is lost, the socket file may belong to another process.
     if (!(await this.#lease.stop())) return;
     await this.#socket?.release();
     await this.#lease.free(this.#isNew);
   }
 
-  #freeAtOnce(): void {
+  /** Releases the directory when the process exits normally. */
+  readonly #freeAtOnce = (): void => {
     const place = path.join(this.#directory, HOLDER_DIRECTORY);
     const marks = this.#lease.marks.map((mark) => path.join(place, mark));
     if (marks.some((mark) => fs.existsSync(mark))) this.#socket?.remove();
@@ -119,7 +117,7 @@ export class DirectoryLock {
         // A heartbeat in flight has renamed the mark, or another process has taken it.
       }
     }
-  }
+  };
 }
 
 /** Describes the holder without taking the lock; null if none is detected. */

@@ -97,12 +97,7 @@ function descends({ nodes }: DataTree, { nodes: earlier }: DataTree, zxid: numbe
   return isKnown;
 }
 
-interface Write {
-  zxid: number;
-  timeMs: number;
-}
-
-function lastWrite({ nodes }: DataTree): Write {
+function lastWrite({ nodes }: DataTree): { zxid: number; timeMs: number } {
   const last = { zxid: 0, timeMs: 0 };
   nodes.forEachInSubtree(nodes.root, (ref) => {
     if (nodes.mzxid(ref) <= last.zxid) return;
