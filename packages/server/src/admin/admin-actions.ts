@@ -71,7 +71,7 @@ export class AdminActions {
     request: http.IncomingMessage,
     parameters: ReadonlyMap<string, string>,
   ): Promise<ActionAnswer | null> {
-    const action = ACTIONS.get(name);
+    const action = ACTIONS.find((one) => one.name === name || one.alias === name);
     if (action === undefined) return null;
     if (action.isPost !== (request.method === 'POST')) {
       const error = `This command requires ${action.isPost ? 'POST' : 'GET'}`;
@@ -196,19 +196,13 @@ export class AdminActions {
   }
 }
 
-const SNAPSHOT = { name: 'snapshot', isPost: false } as const;
-const RESTORE = { name: 'restore', isPost: true } as const;
-const SHED = { name: 'shed_connections', isPost: true } as const;
-const ACTIONS = new Map<string, typeof SNAPSHOT | typeof RESTORE | typeof SHED>([
-  ['restore', RESTORE],
-  ['rest', RESTORE],
-  ['snapshot', SNAPSHOT],
-  ['snap', SNAPSHOT],
-  ['shed_connections', SHED],
-  ['shed', SHED],
-]);
+const ACTIONS = [
+  { name: 'snapshot', alias: 'snap', isPost: false },
+  { name: 'restore', alias: 'rest', isPost: true },
+  { name: 'shed_connections', alias: 'shed', isPost: true },
+] as const;
 
-export const ACTION_NAMES: readonly string[] = [SNAPSHOT.name, RESTORE.name, SHED.name];
+export const ACTION_NAMES: readonly string[] = ACTIONS.map(({ name }) => name);
 
 /** Reads the snapshot into `load` and returns its zxid, yielding to other work between slices. */
 async function readInto(load: StateLoad, directory: string): Promise<number> {

@@ -124,13 +124,10 @@ function reasonOf(status: PeerStatus): string {
   if (!recovered) return 'The data is still being loaded from disk';
   if (damage !== null) return `The data is damaged and is waiting for repair. ${damage}`;
   if (divergence !== null && !serving) return `The data may have diverged. ${divergence}`;
-  if (role === 'looking') return ['No leader is known', ...unreachable.map(asReason)].join('. ');
+  const causes = unreachable.map((member) => `Cannot reach ${member}`);
+  if (role === 'looking') return ['No leader is known', ...causes].join('. ');
   if (serving) return `No contact with the leader for two ticks: role ${role}, phase ${phase}`;
   return `Not in sync with the leader yet: role ${role}, phase ${phase}`;
-}
-
-function asReason(unreachable: string): string {
-  return `Cannot reach ${unreachable}`;
 }
 
 function send(response: http.ServerResponse, code: number, type: string, text: string): void {

@@ -13,12 +13,7 @@ import { AdminServer } from '../admin/admin-server.ts';
 import { adminPreface, adminWorld } from '../admin/admin-world.ts';
 import { HealthServer } from '../admin/health-server.ts';
 import { closedPortWarning, type HttpPlace } from '../config/admin-settings.ts';
-import {
-  ConfigError,
-  EXIT_HEALTH_PORT,
-  EXIT_UNEXPECTED,
-  EXIT_WRITE,
-} from '../config/config-error.ts';
+import { ConfigError, EXIT_HEALTH_PORT, EXIT_WRITE, refusal } from '../config/config-error.ts';
 import {
   type DataDirectories,
   hasHistory,
@@ -64,7 +59,6 @@ export class ServerProcess {
   readonly #health: HealthServer | null;
   /** The Prometheus port and the AdminServer. Their failures do not stop the server. */
   readonly #extras: readonly Extra[];
-  readonly #onHttpError = (message: string): void => this.#say('warn', 'HealthServer', message);
 
   /** `onExit` is called once, after the state machine has stopped and its output was sent. */
   constructor(settings: ServerSettings, fences: Fences, log: LogSink, onExit: LoopParts['onExit']) {
@@ -105,10 +99,7 @@ export class ServerProcess {
       onEvents: log,
       onExit,
     });
-    const { health, memoryBytes, metricNames } = edge;
-    const shown = { memoryBytes, names: metricNames, onError: this.#onHttpError };
-    this.#health =
-      health === null ? null : new HealthServer(this.#peer, { ...health, ...shown, gate });
+    this.#health = edge.health === null ? null : this.#makeHealthServer(edge.health, gate);
     this.#extras = this.#makeExtras(gate);
   }
 
@@ -160,23 +151,22 @@ export class ServerProcess {
       (answer) => this.#loop.onSaslAnswer(answer),
       (message) => this.#say('warn', 'Login', message),
     ).catch(({ message }: Error) => {
-      throw new ConfigError(`Cannot log in by Kerberos: ${message}`, EXIT_UNEXPECTED);
+      throw refusal(`Cannot log in by Kerberos: ${message}`);
     });
   }
 
+  #makeHealthServer(place: HttpPlace, gate: SocketGate): HealthServer {
+    const { memoryBytes, metricNames: names } = this.#settings.edge;
+    const onError = (message: string): void => this.#say('warn', 'HealthServer', message);
+    return new HealthServer(this.#peer, { ...place, memoryBytes, names, gate, onError });
+  }
+
   #makeExtras(gate: SocketGate): Extra[] {
-    const { admin, metrics, health, memoryBytes, metricNames, directories } = this.#settings.edge;
+    const { admin, metrics, health, directories } = this.#settings.edge;
     const directory = directories.snap;
     const extras: Extra[] = [];
     if (metrics !== null && metrics.port !== health?.port) {
-      const make = () =>
-        new HealthServer(this.#peer, {
-          ...metrics,
-          memoryBytes,
-          names: metricNames,
-          gate,
-          onError: this.#onHttpError,
-        });
+      const make = () => this.#makeHealthServer(metrics, gate);
       extras.push({ name: 'metrics', place: metrics, make });
     }
     if (admin !== null) {
