@@ -13,17 +13,14 @@ import { connect, type TLSSocket } from 'node:tls';
 import { canonicalHost, formatHostPort, javaHost } from '@zabra/protocol';
 import type { EdgeSettings } from '../../config/settings.ts';
 import type { QuorumTlsSettings } from '../../config/tls-settings.ts';
-import type { LogLevel } from '../../peer/api/ready.ts';
 import type { TlsStats } from '../../peer/context/server-stats.ts';
 import type { LogSink } from '../logging/log-lines.ts';
 import { NameResolver } from '../net/name-resolver.ts';
 import type { NetworkOptions, Preface } from '../net/net.ts';
 import { acceptedObjection, dialedObjection } from './certificate-hosts.ts';
 import { guardAgainstCycles, peerCertificate } from './presented-chain.ts';
-import { TlsFront, tlsPrefaces } from './tls-front.ts';
+import { type Log, type OnReady, TlsFront, tlsPrefaces } from './tls-front.ts';
 import { SECURE_OPTIONS } from './tls-server.ts';
-
-type OnReady = Parameters<Preface>[3];
 
 /** Maximum concurrent handshakes, far more than an ensemble needs. */
 const HANDSHAKES_MAX = 256;
@@ -50,7 +47,7 @@ export function serverPrefaces(
 
 export class QuorumTls {
   readonly #settings: QuorumTlsSettings;
-  readonly #log: (level: LogLevel, message: string) => void;
+  readonly #log: Log;
   readonly #front: TlsFront;
   readonly #resolver = new NameResolver();
   /** The last error for each dialed server, so that it is logged only once. */
@@ -59,11 +56,7 @@ export class QuorumTls {
   readonly #tolerated = new Set<string>();
 
   /** Throws ConfigError when the files cannot be used. */
-  constructor(
-    settings: QuorumTlsSettings,
-    log: (level: LogLevel, message: string) => void,
-    expiries?: TlsStats['expiries'],
-  ) {
+  constructor(settings: QuorumTlsSettings, log: Log, expiries?: TlsStats['expiries']) {
     this.#settings = settings;
     this.#log = log;
     // The hosts of incoming connections are verified here, because that needs a DNS lookup.

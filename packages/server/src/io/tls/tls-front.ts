@@ -48,8 +48,8 @@ export function tlsPrefaces(
   return { secureClient: secure, ...(tls.isClientPortUnified ? { client: unified } : {}) };
 }
 
-type OnReady = Parameters<Preface>[3];
-type Log = (level: LogLevel, message: string) => void;
+export type OnReady = Parameters<Preface>[3];
+export type Log = (level: LogLevel, message: string) => void;
 
 export interface TlsFrontSettings extends TlsIdentity {
   /** A client's certificate must name the client's address. */
