@@ -104,13 +104,10 @@ export class Sessions {
   }
 
   add(client: SimClient): void {
-    const watches = new Watches(this.#ledger);
-    const name = `client ${client.id}`;
-    const open = new Map<Request, IssuedRequest>();
     this.#records.set(client, {
-      name,
-      watches,
-      open,
+      name: `client ${client.id}`,
+      watches: new Watches(this.#ledger),
+      open: new Map(),
       refused: new Set(),
       askedCount: 0,
       lastZxid: 0,
@@ -355,17 +352,12 @@ function expectStat(
   property: string,
   where: () => string,
 ): void {
-  if (found !== null && wanted !== null && wanted !== undefined) {
-    for (const field of Object.keys(wanted) as (keyof Stat)[]) {
-      if (found[field] === wanted[field]) continue;
-      const values = `${field} ${found[field]}, wanted ${wanted[field]}`;
-      expectThat(false, property, () => `${where()} gives ${values}`);
-    }
-    return;
+  if (found === null || wanted === null || wanted === undefined) {
+    const gives = () => `${where()} gives ${found === null ? 'no' : 'a'} stat`;
+    return expectThat(found === wanted, property, gives);
   }
-  expectThat(
-    found === wanted,
-    property,
-    () => `${where()} gives ${found === null ? 'no' : 'a'} stat`,
-  );
+  for (const field of Object.keys(wanted) as (keyof Stat)[]) {
+    const gives = () => `${where()} gives ${field} ${found[field]}, wanted ${wanted[field]}`;
+    expectThat(found[field] === wanted[field], property, gives);
+  }
 }

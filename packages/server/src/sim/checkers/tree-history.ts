@@ -100,11 +100,8 @@ export class TreeHistory {
   }
 
   #history(path: string): PathHistory {
-    let history = this.#paths.get(path);
-    if (history === undefined) {
-      history = new PathHistory();
-      this.#paths.set(path, history);
-    }
+    const history = this.#paths.get(path) ?? new PathHistory();
+    this.#paths.set(path, history);
     return history;
   }
 }

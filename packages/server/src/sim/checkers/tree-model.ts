@@ -136,7 +136,8 @@ export class TreeModel {
       expectThat(this.sessions.has(txn.session), EPHEMERALS, `${where} for a closed session`);
       stat.ephemeralOwnerHi = header.clientHi;
       stat.ephemeralOwnerLo = header.clientLo;
-      this.#ephemeralSet(txn.session).add(path);
+      const owned = this.#ephemerals.get(txn.session) ?? new Set();
+      this.#ephemerals.set(txn.session, owned.add(path));
     }
     this.#put(path, zxid, { data: op.data, acl: op.acl, stat, numChildren: 0 });
     this.#put(parent, zxid, {
@@ -207,15 +208,6 @@ export class TreeModel {
       `${zxidToHex(zxid)} needs "${path}", which does not exist`,
     );
     return node;
-  }
-
-  #ephemeralSet(session: string): Set<string> {
-    let paths = this.#ephemerals.get(session);
-    if (paths === undefined) {
-      paths = new Set();
-      this.#ephemerals.set(session, paths);
-    }
-    return paths;
   }
 
   #put(path: string, zxid: number, node: ModelNode | null): void {
