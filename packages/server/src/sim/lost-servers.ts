@@ -11,18 +11,11 @@ import type { SimServer } from './sim-server.ts';
 export function lostServers(servers: readonly SimServer<Peer>[]): SimServer<Peer>[] {
   const running = servers.filter(({ isRunning }) => isRunning);
   const found = new Set(running.filter((server) => isServing(server)));
-  let grown = true;
-  while (grown) {
-    grown = false;
+  // The iteration also visits the servers that it adds.
+  for (const other of found) {
     for (const server of running) {
-      if (found.has(server)) continue;
-      const finds = [...found].some((other) => {
-        // A serving server does not dial others.
-        return knows(server, other) || (!isServing(other) && knows(other, server));
-      });
-      if (!finds) continue;
-      found.add(server);
-      grown = true;
+      // A serving server does not dial others.
+      if (knows(server, other) || (!isServing(other) && knows(other, server))) found.add(server);
     }
   }
   return running.filter((server) => !found.has(server));

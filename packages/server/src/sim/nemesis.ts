@@ -15,7 +15,7 @@ import type { Trace } from './trace.ts';
 import { CLIENT_PORT, sidOf } from './world/member-config.ts';
 import type { FaultWeights, Plan } from './world/plan.ts';
 import type { SimClock } from './world/sim-clock.ts';
-import type { Connection, SimNet } from './world/sim-net.ts';
+import type { Connection, SimNet, SimWorld } from './world/sim-net.ts';
 
 /** Longest time for which something stays broken. */
 const BROKEN_US_MAX = 3_000_000;
@@ -50,7 +50,7 @@ export class Nemesis<M extends Machine> {
   #isActive = false;
 
   constructor(
-    world: { readonly clock: SimClock; readonly net: SimNet; readonly prng: Prng },
+    world: SimWorld,
     plan: Plan,
     servers: readonly SimServer<M>[],
     trace: Trace,
@@ -70,8 +70,9 @@ export class Nemesis<M extends Machine> {
 
   start(): void {
     this.#isActive = true;
-    this.#injectLater();
-    this.#handOverLater();
+    const { faultEveryUs, handOverEveryUs } = this.#plan;
+    if (this.#faults.length > 0) this.#repeat(faultEveryUs, () => this.#inject());
+    this.#repeat(handOverEveryUs, () => this.#handOver());
     this.#crashLeaderLater();
   }
 
@@ -103,17 +104,18 @@ export class Nemesis<M extends Machine> {
     });
   }
 
-  #injectLater(): void {
-    const { faultEveryUs } = this.#plan;
-    if (faultEveryUs === 0 || this.#faults.length === 0) return;
-    this.#clock.after(this.#prng.below(2 * faultEveryUs) + 1, () => {
+  /** Runs the action at random intervals with the given mean, or never if the mean is 0. */
+  #repeat(everyUs: number, action: () => void): void {
+    if (everyUs === 0) return;
+    this.#clock.after(this.#prng.below(2 * everyUs) + 1, () => {
       if (!this.#isActive) return;
-      this.#inject(this.#prng.pick(this.#faults));
-      this.#injectLater();
+      action();
+      this.#repeat(everyUs, action);
     });
   }
 
-  #inject(fault: Fault): void {
+  #inject(): void {
+    const fault = this.#prng.pick(this.#faults);
     const server = this.#prng.pick(this.#servers);
     switch (fault) {
       case 'kill':
@@ -153,20 +155,14 @@ export class Nemesis<M extends Machine> {
     }
   }
 
-  /** Occasionally asks a server to request or yield leadership. */
-  #handOverLater(): void {
-    const { handOverEveryUs } = this.#plan;
-    if (handOverEveryUs === 0) return;
-    this.#clock.after(this.#prng.below(2 * handOverEveryUs) + 1, () => {
-      if (!this.#isActive) return;
-      const wanted = this.#prng.pick(this.#servers);
-      const isYield = this.#prng.chance(1, 2);
-      this.#note(wanted, isYield ? 'ydld' : 'rqld');
-      for (const { host } of isYield ? this.#servers : [wanted]) {
-        sayWord(this.#net, host, CLIENT_PORT, isYield ? 'ydld' : 'rqld');
-      }
-      this.#handOverLater();
-    });
+  /** Asks a server to request or yield leadership. */
+  #handOver(): void {
+    const wanted = this.#prng.pick(this.#servers);
+    const isYield = this.#prng.chance(1, 2);
+    this.#note(wanted, isYield ? 'ydld' : 'rqld');
+    for (const { host } of isYield ? this.#servers : [wanted]) {
+      sayWord(this.#net, host, CLIENT_PORT, isYield ? 'ydld' : 'rqld');
+    }
   }
 
   get #brokenUsMax(): number {

@@ -6,15 +6,14 @@
  * jump.
  */
 
-import { assert, type Prng } from '@zabra/protocol';
+import { assert } from '@zabra/protocol';
 import type { DiskReader, DiskRequest } from '../log/disk.ts';
 import type { Machine } from '../peer/api/machine.ts';
 import type { Exit, LogEvent } from '../peer/api/ready.ts';
 import { type PaceOptions, ProcessLife } from './world/process-life.ts';
-import type { SimClock } from './world/sim-clock.ts';
 import { SimConfigStore } from './world/sim-config-store.ts';
 import { type DiskOptions, SimDisk } from './world/sim-disk.ts';
-import type { SimNet } from './world/sim-net.ts';
+import type { SimWorld } from './world/sim-net.ts';
 
 /** 2026-01-01 in UTC: where the wall clocks of the simulation start, milliseconds. */
 const WALL_START_MS = 1_767_225_600_000;
@@ -57,9 +56,7 @@ export class SimServer<M extends Machine> {
   readonly host: string;
   readonly disk: SimDisk;
   readonly configs: SimConfigStore;
-  readonly #clock: SimClock;
-  readonly #net: SimNet;
-  readonly #prng: Prng;
+  readonly #world: SimWorld;
   readonly #make: MakeMachine<M>;
   readonly #observer: ServerObserver<M>;
   readonly #monotonicStartMs: number;
@@ -71,16 +68,14 @@ export class SimServer<M extends Machine> {
 
   constructor(
     sid: number,
-    world: { readonly clock: SimClock; readonly net: SimNet; readonly prng: Prng },
+    world: SimWorld,
     options: ServerOptions,
     make: MakeMachine<M>,
     observer: ServerObserver<M>,
   ) {
     this.sid = sid;
     this.host = options.host;
-    this.#clock = world.clock;
-    this.#net = world.net;
-    this.#prng = world.prng;
+    this.#world = world;
     this.disk = new SimDisk(world.clock, world.prng.fork(), options.disk);
     this.configs = new SimConfigStore(world.clock, world.prng);
     this.#make = make;
@@ -102,21 +97,13 @@ export class SimServer<M extends Machine> {
   start(): void {
     assert(this.#life === null, `Server ${this.sid} is already running`);
     this.lifeCount++;
-    this.#net.setUp(this.host, true);
+    this.#world.net.setUp(this.host, true);
     const reader = this.disk.open((request, error) => this.#life?.onStored(request, error));
     const watch = { nowMs: () => this.#nowMs(), wallMs: () => this.wallMs() };
-    const seed = this.#prng.uint32();
+    const seed = this.#world.prng.uint32();
     const machine = this.#make(reader, seed, watch.nowMs(), watch.wallMs());
-    const world = {
-      clock: this.#clock,
-      net: this.#net,
-      disk: this.disk,
-      configs: this.configs,
-      host: this.host,
-      watch,
-      prng: this.#prng,
-      pace: () => this.#options.pace,
-    };
+    const { disk, configs, host } = this;
+    const world = { ...this.#world, disk, configs, host, watch, pace: () => this.#options.pace };
     this.#life = new ProcessLife(world, this.#lifeObserver(), machine);
     this.#observer.onStarted(this);
     this.#life.start();
@@ -133,7 +120,7 @@ export class SimServer<M extends Machine> {
 
   /** Also works after the process has ended, and discards what it left unsynced. */
   cutPower(): void {
-    this.#net.setUp(this.host, false);
+    this.#world.net.setUp(this.host, false);
     this.#life?.end(true);
     this.#life = null;
     this.disk.cutPower();
@@ -182,12 +169,12 @@ export class SimServer<M extends Machine> {
   }
 
   #nowMs(): number {
-    const { nowUs } = this.#clock;
+    const { nowUs } = this.#world.clock;
     const driftUs = Math.floor((nowUs * this.#options.driftPpm) / 1_000_000);
     return this.#monotonicStartMs + Math.floor((nowUs + driftUs) / 1000);
   }
 
   wallMs(): number {
-    return WALL_START_MS + Math.floor(this.#clock.nowUs / 1000) + this.#wallOffsetMs;
+    return WALL_START_MS + Math.floor(this.#world.clock.nowUs / 1000) + this.#wallOffsetMs;
   }
 }

@@ -109,14 +109,11 @@ class Simulation {
       this.#workload.changes = new Changes(prng.fork(), everyUs, servers.length, latest);
     }
     const fates = { clock, net, prng: prng.fork() };
-    const loseVolume = (server: SimServer<Peer>): void => ensemble.loseVolume(server);
     this.#damager = new Damager(ensemble, fates.prng, this.#trace);
-    const damage = (server: SimServer<Peer>): void => this.#damager.inject(server);
-    const isLeader = ({ machine }: SimServer<Peer>) => machine?.status().role === 'leader';
     this.#nemesis = new Nemesis(fates, plan, servers, this.#trace, {
-      loseVolume,
-      damage,
-      isLeader,
+      loseVolume: (server) => ensemble.loseVolume(server),
+      damage: (server) => this.#damager.inject(server),
+      isLeader: ({ machine }) => machine?.status().role === 'leader',
     });
     ensemble.listener = {
       onSubmitted: (server, request) => this.#nemesis.onSubmitted(server, request),

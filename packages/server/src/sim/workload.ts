@@ -4,8 +4,7 @@
  * process with a new session. Everything that clients observe is reported to the checkers.
  */
 
-import { isConnected, isOver, type Request } from '@zabra/client/session';
-import type { Prng } from '@zabra/protocol';
+import { isConnected, isOver } from '@zabra/client/session';
 import type { Changes } from './changes.ts';
 import type { Sessions } from './checkers/sessions.ts';
 import { sessionKey } from './checkers/txn.ts';
@@ -13,8 +12,7 @@ import { Operations } from './operations.ts';
 import type { Trace } from './trace.ts';
 import type { WorkloadOptions } from './world/plan.ts';
 import { type ClientObserver, SimClient } from './world/sim-client.ts';
-import type { SimClock } from './world/sim-clock.ts';
-import type { SimNet } from './world/sim-net.ts';
+import type { SimWorld } from './world/sim-net.ts';
 
 export interface ServerAddress {
   readonly host: string;
@@ -40,7 +38,7 @@ export class Workload {
   readonly counts = { eventCount: 0, sessionCount: 0, expiredCount: 0 };
   /** Changes of the ensemble that clients ask for among the rest; null for none. */
   changes: Changes | null = null;
-  readonly #world: { readonly clock: SimClock; readonly net: SimNet; readonly prng: Prng };
+  readonly #world: SimWorld;
   readonly #options: WorkloadOptions;
   readonly #servers: readonly ServerAddress[];
   readonly #sessions: Sessions;
@@ -50,7 +48,7 @@ export class Workload {
   #operationsPerSecond: number;
 
   constructor(
-    world: { readonly clock: SimClock; readonly net: SimNet; readonly prng: Prng },
+    world: SimWorld,
     options: WorkloadOptions,
     servers: readonly ServerAddress[],
     sessions: Sessions,
@@ -184,7 +182,7 @@ export class Workload {
       onSubmitted: (client, request) => sessions.onSubmitted(client, request),
       onReply: (client, request) => {
         seat.inFlightCount--;
-        this.#noteReply(client, request);
+        this.#trace.note(`client ${client.id}`, 'reply', request.xid, request.code, request.zxid);
         sessions.onReply(client, request);
         seat.operations.onReply(request);
       },
@@ -204,9 +202,5 @@ export class Workload {
         this.#enterLater(seat);
       },
     };
-  }
-
-  #noteReply(client: SimClient, request: Request): void {
-    this.#trace.note(`client ${client.id}`, 'reply', request.xid, request.code, request.zxid);
   }
 }

@@ -92,7 +92,7 @@ export class ProcessLife<M extends Machine> {
   readonly #links = new Map<number, Link>();
   /** Accepted by the host; the machine has not heard of them yet. */
   readonly #unheard = new Set<Link>();
-  readonly #listening: { readonly host: string; readonly port: number }[] = [];
+  readonly #listeningPorts = new Set<number>();
   #inbox: Input<M>[] = [];
   #turn: Planned | null = null;
   #busyUntilUs: number;
@@ -124,7 +124,7 @@ export class ProcessLife<M extends Machine> {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#world.clock.cancel(this.#turn);
-    for (const { host, port } of this.#listening) this.#world.net.stopListening(host, port);
+    for (const port of this.#listeningPorts) this.#world.net.stopListening(this.#world.host, port);
     const known = [...this.#clients.values(), ...this.#links.values()];
     for (const { endpoint } of [...known, ...this.#unheard]) {
       if (isSilent) endpoint?.vanish();
@@ -252,8 +252,7 @@ export class ProcessLife<M extends Machine> {
     const { net } = this.#world;
     if (!open) {
       net.stopListening(this.#world.host, port);
-      const index = this.#listening.findIndex((one) => one.port === port);
-      if (index >= 0) this.#listening.splice(index, 1);
+      this.#listeningPorts.delete(port);
       return;
     }
     const isFree = net.listen(this.#world.host, port, (endpoint) => this.#accept(kind, endpoint));
@@ -261,7 +260,7 @@ export class ProcessLife<M extends Machine> {
       this.#put((machine) => machine.onListenFailed(kind, host, port, 'EADDRINUSE'));
       return;
     }
-    this.#listening.push({ host: this.#world.host, port });
+    this.#listeningPorts.add(port);
     this.#put((machine) => machine.onListening(kind, host, port));
   }
 

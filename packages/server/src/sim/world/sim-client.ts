@@ -14,15 +14,9 @@ import {
   type WatchEvent,
   type Watcher,
 } from '@zabra/client/session';
-import { type Prng, utf8Encode } from '@zabra/protocol';
-import type { Planned, SimClock } from './sim-clock.ts';
-import type { Endpoint, EndpointOwner, SimNet } from './sim-net.ts';
-
-export interface ClientWorld {
-  readonly clock: SimClock;
-  readonly net: SimNet;
-  readonly prng: Prng;
-}
+import { utf8Encode } from '@zabra/protocol';
+import type { Planned } from './sim-clock.ts';
+import type { Endpoint, EndpointOwner, SimWorld } from './sim-net.ts';
 
 /** Receives a client's events in the order in which the client sees them. */
 export interface ClientObserver {
@@ -43,7 +37,7 @@ export class SimClient {
   readonly id: number;
   readonly host: string;
   readonly machine: SessionMachine;
-  readonly #world: ClientWorld;
+  readonly #world: SimWorld;
   readonly #observer: ClientObserver;
   #endpoint: Endpoint | null = null;
   #deadline: Planned | null = null;
@@ -54,7 +48,7 @@ export class SimClient {
   constructor(
     id: number,
     host: string,
-    world: ClientWorld,
+    world: SimWorld,
     options: SessionOptions,
     observer: ClientObserver,
   ) {

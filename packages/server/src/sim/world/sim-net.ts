@@ -31,6 +31,13 @@ export interface NetOptions {
   readonly refuseOneIn: number;
 }
 
+/** The clock, network and random numbers that a simulated server, client or fault uses. */
+export interface SimWorld {
+  readonly clock: SimClock;
+  readonly net: SimNet;
+  readonly prng: Prng;
+}
+
 /** What an end of a connection tells its owner. */
 export interface EndpointOwner {
   /** The dial has succeeded; not called on the side that accepted. */
