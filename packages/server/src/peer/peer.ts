@@ -208,7 +208,7 @@ export class Peer {
   }
 
   onDiskSpace(spaces: DiskSpaces): void {
-    this.#server.headroom.disk.onSpaces(spaces);
+    this.#server.headroom.disk.onSpaces(spaces, this.#server.disk.unsyncedBytes);
   }
 
   get connectionCount(): number {

@@ -42,7 +42,7 @@ function reserveOf({ sizeBytes }: DiskSpace): number {
 
 export class DiskHeadroom extends ResourceHeadroom {
   #spaces: DiskSpaces | null = null;
-  /** Logged since the system reported the spaces. */
+  /** Log bytes that the last report of free space does not include. */
   loggedBytes = 0;
   #snapshotBytes = 0;
   #deletionBytes = 0;
@@ -111,7 +111,8 @@ export class DiskHeadroom extends ResourceHeadroom {
     return this.headroomBytes + (this.#spaces === null ? 0 : reserveOf(this.#spaces.log) / 4);
   }
 
-  onSpaces(spaces: DiskSpaces): void {
+  /** `unwrittenBytes` are still queued for the log, so the report shows their space as free. */
+  onSpaces(spaces: DiskSpaces, unwrittenBytes = 0): void {
     this.#spaces = spaces;
     if (!this.isWritingSnapshot) {
       this.#afterSnapshotBytes = Number.POSITIVE_INFINITY;
@@ -121,9 +122,9 @@ export class DiskHeadroom extends ResourceHeadroom {
       const isKnown = this.#snapshotBytes > 0;
       this.#snapshotSizes = isAmple && isKnown ? [] : (this.#purge?.snapshotSizes() ?? []);
     } else if (spaces.isShared) {
-      this.#afterSnapshotBytes -= this.loggedBytes;
+      this.#afterSnapshotBytes -= Math.max(0, this.loggedBytes - unwrittenBytes);
     }
-    this.loggedBytes = 0;
+    this.loggedBytes = unwrittenBytes;
   }
 
   /** Its space counts as used from now on. */

@@ -93,6 +93,18 @@ describe('a full disk', () => {
     ]);
   });
 
+  it('counts log entries that still wait for a slow disk as used space', () => {
+    const { disk } = new HeadroomFixture().server.headroom;
+    const space = { freeBytes: 400 * MIB, sizeBytes: 50 * GIB };
+    const refusalsWith = (unwrittenMib: number): number => {
+      disk.onSpaces({ log: space, snap: space, isShared: true }, unwrittenMib * MIB);
+      disk.measure(0, 0);
+      return disk.refusals;
+    };
+    const bulky = Demand.GROWING | Demand.BULKY;
+    assert.deepEqual([0, 200, 200, 0].map(refusalsWith), [0, bulky, bulky, 0]);
+  });
+
   it('stops logging the retries of a delete that fails, and still serves one that succeeds', () => {
     const fixture = new HeadroomFixture();
     fixture.ask(create('/small/child'));
