@@ -5,7 +5,7 @@
 {{- include "zookeeper.checkLeftClaims" . }}
 {{- include "zookeeper.checkExisting" . }}
 {{- /* Then a pod must become ready without a quorum, or the next one is never created. */}}
-{{- $isOrdered := and (eq .Values.podManagementPolicy "OrderedReady") (gt (int .Values.replicaCount) 1) }}
+{{- $isOrdered := and (eq .Values.podManagementPolicy "OrderedReady") (ne (int .Values.replicaCount) 1) }}
 {{- $name := include "zookeeper.fullname" . }}
 {{- $persistence := .Values.persistence }}
 {{- $log := $persistence.dataLogDir | default dict }}

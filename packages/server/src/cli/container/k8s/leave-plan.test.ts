@@ -46,6 +46,17 @@ describe('leavingMembers', () => {
       );
     });
   }
+
+  it('finds pods with ordinals of 100 or more by their names', () => {
+    const lines = [99, 100, 101, 102].map((n) => `server.${n + 1}=zk-${n}.zk:2888:3888`);
+    const { config } = parseEnsembleText([...lines, 'server.110=other-0.zk:2888:3888'].join('\n'));
+    assert.ok(config !== null);
+    const sidsAt = (firstOrdinal: number, replicas: number): number[] =>
+      leavingMembers(config, { firstId: 1, firstOrdinal, replicas }).map(({ sid }) => sid);
+    assert.deepEqual(sidsAt(99, 1), [103, 102, 101]);
+    assert.deepEqual(sidsAt(100, 2), [103]);
+    assert.deepEqual(sidsAt(0, 100), []);
+  });
 });
 
 describe('checkLeaving', () => {

@@ -24,8 +24,13 @@ export function leavingMembers(
   { members }: EnsembleConfig,
   { firstId, firstOrdinal, replicas }: SetSize,
 ): readonly Member[] {
-  const leaves = ({ sid }: Member): boolean =>
-    sid >= firstId + firstOrdinal + replicas && sid < firstId + IDS_PER_SET;
+  const leaves = (member: Member): boolean => {
+    const ordinal = member.sid - firstId;
+    if (ordinal < firstOrdinal + replicas || ordinal >= firstOrdinal + IDS_PER_SET) return false;
+    // A set with a high first ordinal reaches into the IDs of other sets, so the name decides.
+    const [pod = ''] = hostOf(member).split('.');
+    return ordinal < IDS_PER_SET || pod.endsWith(`-${ordinal}`);
+  };
   return members.filter(leaves).toReversed();
 }
 
