@@ -194,9 +194,9 @@ describe('SASL between servers', () => {
       2,
       /serverRequireSasl=true: quorum.auth.learnerRequireSasl is not true/,
     ],
-    ['no JAAS file', () => member(SASL[0] ?? ''), 1, /"QuorumServer" of .*there is no JAAS file/],
-    ['no section of users', () => withJaas(LEARNER, SASL[0] ?? ''), 1, /"QuorumServer" of/],
-    ['no section of its own', () => withJaas(SERVER, SASL[0] ?? ''), 1, /"QuorumLearner" of/],
+    ['no JAAS file', () => member(SASL[0] ?? ''), 1, /"QuorumServer" that .*there is no JAAS file/],
+    ['no section of users', () => withJaas(LEARNER, SASL[0] ?? ''), 1, /"QuorumServer" that/],
+    ['no section of its own', () => withJaas(SERVER, SASL[0] ?? ''), 1, /"QuorumLearner" that/],
     [
       'a login without a user',
       () => withJaas(`${SERVER}QuorumLearner { ${LOGIN} password="planted"; };`, SASL[0] ?? ''),

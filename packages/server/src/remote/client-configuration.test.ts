@@ -160,7 +160,10 @@ test('clientSecurity rejects an unusable login, and shows no password', () => {
       `${file} -Dzookeeper.sasl.clientconfig=Kerberos`,
       /expected useTicketCache=true, or useKeyTab/,
     ],
-    [`${file} -Dzookeeper.sasl.clientconfig=No`, /"No" of zookeeper.*: ".*" has no such section\./],
+    [
+      `${file} -Dzookeeper.sasl.clientconfig=No`,
+      /"No" \(zookeeper.*\): ".*" has no such section\./,
+    ],
     ['-Dzookeeper.sasl.clientconfig=No', /there is no JAAS file\./],
     ['-Djava.security.auth.login.config=/nowhere', /Cannot use the JAAS file "\/nowhere": ENOENT/],
   ];
