@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 3c32c95911e05e78
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 3e327b7e65012567
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
