@@ -13,6 +13,7 @@ import { writeSnapshot } from '../../../offline/backup/snapshot-output.ts';
 import type { Deadline } from '../../../remote/deadline.ts';
 import { type FollowFlags, takeCopy } from '../../../remote/recorder/following.ts';
 import { say } from '../../terminal/exit.ts';
+import { creationTimes, describeBackup, sortOutBackups } from './backup-retention.ts';
 
 export interface BackupOptions extends FollowFlags {
   readonly servers: string;
@@ -25,11 +26,9 @@ export interface BackupOptions extends FollowFlags {
   readonly dryRun?: boolean;
 }
 
-const SOURCE = 'source';
-
 /** Rejects if the backup fails, and leaves no partial backup. */
 export async function backUp(options: BackupOptions, deadline: Deadline): Promise<void> {
-  const { servers, to } = options;
+  const { servers, to, keep, source = '' } = options;
   if (options.dryRun === true) {
     say(`Would back up ${servers} into "${to}"`);
     return;
@@ -39,11 +38,12 @@ export async function backUp(options: BackupOptions, deadline: Deadline): Promis
   const zxid = state.lastProcessedZxid;
   const stamp = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
   const name = `zookeeper-${stamp}-${hex(zxid)}`;
+  const backup = { name, source, created: creationTimes(state.database.tree) };
   const work = fs.mkdtempSync(path.join(to, '.unfinished-zabra-'));
   try {
     for (const part of ['data', 'log']) makeDurably(path.join(work, part, 'version-2'));
     await writeSnapshot(path.join(work, 'data/version-2', snapshotName(zxid)), state);
-    if (options.source) fs.writeFileSync(path.join(work, SOURCE), options.source, { flush: true });
+    describeBackup(work, backup);
     syncPath(work);
     fs.renameSync(work, path.join(to, name));
     syncPath(to);
@@ -51,26 +51,12 @@ export async function backUp(options: BackupOptions, deadline: Deadline): Promis
     fs.rmSync(work, { recursive: true, force: true });
   }
   say(`Backed up to "${path.join(to, name)}"`);
-  dropOld(options, name);
-}
-
-/**
- * Names begin with the time. The new backup stays even if the clock was set back. So does one
- * with a higher zxid, because the ensemble has then lost its data.
- */
-function dropOld({ to, keep, source = '' }: BackupOptions, newest: string): void {
-  const isOther = (name: string) => name !== newest && /^zookeeper-\d{8}T\d{6}Z-0x/.test(name);
-  const isOwn = (name: string) => sourceOf(path.join(to, name)) === source;
-  const zxidOf = (name: string) => BigInt(/0x[\da-f]+/.exec(name)?.[0] ?? 0);
-  const isCovered = (name: string) => isOwn(name) && zxidOf(name) <= zxidOf(newest);
-  const others = fs.readdirSync(to).filter(isOther).filter(isCovered).sort().reverse();
-  for (const name of keep === 0 ? [] : others.slice(keep - 1)) {
-    fs.rmSync(path.join(to, name), { recursive: true });
-    say(`Removed the old backup "${path.join(to, name)}"`);
+  const { surplus, exempt } = sortOutBackups(to, keep, backup);
+  for (const old of surplus.map((each) => path.join(to, each))) {
+    fs.rmSync(old, { recursive: true });
+    say(`Removed the old backup "${old}"`);
   }
-}
-
-function sourceOf(backup: string): string {
-  const file = path.join(backup, SOURCE);
-  return fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : '';
+  for (const old of exempt.map((each) => path.join(to, each))) {
+    say(`Kept "${old}": the ensemble may have lost its data since. Delete it if it is not needed`);
+  }
 }

@@ -1,0 +1,86 @@
+/**
+ * Decides which old backups `zabra k8s backup --keep` removes. An ensemble that has lost its data
+ * is backed up like any other, and its backups must not displace those that still have the data.
+ * A backup is therefore removed only if the newest backup continues its history.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import type { DataTree } from '../../../tree/data-tree.ts';
+
+/** Names the ensemble. */
+const SOURCE_FILE = 'source';
+/** Contains `lastMs` of the backup's `CreationTimes`. */
+const LAST_CREATED_FILE = 'last-created';
+const NAME = /^zookeeper-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-(0x[\da-f]+)/;
+
+/** When the oldest and the newest persistent znode were created; Infinity and 0 without any. */
+export interface CreationTimes {
+  readonly firstMs: number;
+  readonly lastMs: number;
+}
+
+export interface NewBackup {
+  readonly name: string;
+  readonly source: string;
+  readonly created: CreationTimes;
+}
+
+export function creationTimes({ nodes }: DataTree): CreationTimes {
+  let [firstMs, lastMs] = [Number.POSITIVE_INFINITY, 0];
+  nodes.forEachInSubtree(nodes.root, (ref) => {
+    const ms = nodes.ctimeMs(ref);
+    // The znodes that every server starts with have no creation time.
+    if (ms <= 0 || nodes.ownerHi(ref) !== 0 || nodes.ownerLo(ref) !== 0) return;
+    [firstMs, lastMs] = [Math.min(firstMs, ms), Math.max(lastMs, ms)];
+  });
+  return { firstMs, lastMs };
+}
+
+/** Writes the files that `sortOutBackups` will read when this backup is old. */
+export function describeBackup(directory: string, { source, created }: NewBackup): void {
+  if (source !== '') fs.writeFileSync(path.join(directory, SOURCE_FILE), source, { flush: true });
+  fs.writeFileSync(path.join(directory, LAST_CREATED_FILE), `${created.lastMs}\n`, { flush: true });
+}
+
+/**
+ * Returns the backups of the same source that exceed `keep`, and those that are exempt because the
+ * new backup does not continue them. The new backup stays even if the clock was set back.
+ */
+export function sortOutBackups(
+  directory: string,
+  keep: number,
+  newest: NewBackup,
+): { readonly surplus: string[]; readonly exempt: string[] } {
+  if (keep === 0) return { surplus: [], exempt: [] };
+  const others = fs
+    .readdirSync(directory)
+    .filter((name) => name !== newest.name && NAME.test(name))
+    .filter((name) => (readIn(directory, name, SOURCE_FILE) ?? '') === newest.source)
+    .sort()
+    .reverse();
+  // The zxid alone is no proof: an ensemble that has started over can overtake the old one.
+  const isContinued = (name: string): boolean => {
+    const lastMs = lastCreatedMs(directory, name);
+    const sharesZnodes = lastMs === 0 || newest.created.firstMs <= lastMs;
+    return sharesZnodes && zxidOf(name) <= zxidOf(newest.name);
+  };
+  const exempt = others.filter((name) => !isContinued(name));
+  return { surplus: others.filter((name) => !exempt.includes(name)).slice(keep - 1), exempt };
+}
+
+function zxidOf(name: string): bigint {
+  return BigInt(NAME.exec(name)?.[7] ?? 0);
+}
+
+/** For a backup that does not record it, as those of earlier releases, the time in its name. */
+function lastCreatedMs(directory: string, name: string): number {
+  const text = readIn(directory, name, LAST_CREATED_FILE) ?? '';
+  if (/^\d+\n$/.test(text)) return Number(text);
+  return Date.parse(name.replace(new RegExp(`${NAME.source}.*`), '$1-$2-$3T$4:$5:$6Z'));
+}
+
+function readIn(directory: string, name: string, file: string): string | null {
+  const whole = path.join(directory, name, file);
+  return fs.existsSync(whole) ? fs.readFileSync(whole, 'utf8') : null;
+}
