@@ -72,6 +72,8 @@ export interface Recovered {
   readonly entryCount: number;
   /** A snapshot was skipped because it is damaged. */
   readonly hasSkipped: boolean;
+  /** Another server has appended to the log since Zabra ran, and took part in no election. */
+  readonly isContinuedByOther: boolean;
   /** Snapshots written by Zabra that failed to load. */
   readonly findings: readonly ScrubFinding[];
   /** If not null, the state is empty and the files are awaiting repair. */
@@ -98,6 +100,7 @@ export class Recovery {
    * Taken from a watermark that is invalid only by its epoch, since commits are never truncated.
    */
   #committedZxid = ZXID_NONE;
+  #isContinuedByOther = false;
   /** Damage that hides where the history ended, found before anything was loaded. */
   #lostEnd: string | null = null;
   #damageSurvey: DamageSurvey | null = null;
@@ -222,6 +225,8 @@ export class Recovery {
     watermark.adopt(this.#slot, Math.max(acceptedEpoch, current ?? 0));
     if (options.isEnsemble && slot !== null && reason !== null) {
       if (whyVoid(slot, signature, 0) === null) this.#committedZxid = slot.committedZxid;
+      this.#isContinuedByOther =
+        signature.segmentZxid > slot.segmentZxid && current === slot.currentEpoch;
     }
     // Apache and earlier releases may have truncated the log without removing the mark.
     if (options.isEnsemble && reason === null && slot?.isLegacy !== true)
@@ -410,6 +415,7 @@ export class Recovery {
         epochs,
         entryCount: replay.appliedCount,
         hasSkipped: this.#base !== (this.#survey.snapshots[0] ?? null),
+        isContinuedByOther: this.#isContinuedByOther,
         findings: this.#findings,
         damage: null,
       };
@@ -453,6 +459,7 @@ export class Recovery {
       lastZxid: 0,
       epochs: damage.epochs,
       hasSkipped: false,
+      isContinuedByOther: false,
       findings: [],
       damage,
     };

@@ -77,6 +77,7 @@ export class Storage {
   #keptTokens: number[] = [];
   /** Whether the in-memory state differs from the one that the files would produce. */
   #isReplacing = false;
+  #isContinuedByOther = false;
 
   constructor(
     options: StorageOptions,
@@ -141,6 +142,11 @@ export class Storage {
   /** The history is known to be committed at least up to this zxid. */
   get committedZxid(): number {
     return Math.max(this.#watermark.fields.committedZxid, this.#work.snapshotZxid);
+  }
+
+  /** Whether the log may end with writes that a standalone Apache server has acknowledged. */
+  get mayHaveRunStandalone(): boolean {
+    return this.#isContinuedByOther && !this.#watermark.isInForce;
   }
 
   /** The history's id and the voters that last wrote it. */
@@ -428,6 +434,7 @@ export class Storage {
   #onRecovered(recovered: Recovered): void {
     const { lastZxid, snapshotZxid, newestSegmentZxid, epochs, entryCount, damage } = recovered;
     this.damage = damage;
+    this.#isContinuedByOther = recovered.isContinuedByOther;
     this.#isReplacing = false;
     if (recovered.hasSkipped) this.#work.scrub.hurry(recovered.findings);
     this.#sink = null;

@@ -13,6 +13,7 @@ export class ScriptStorage implements ZabStorage, TransactionLog {
   syncedZxid = 0;
   unsyncedBytes = 0;
   committedZxid = -1;
+  mayHaveRunStandalone = false;
   historyId = 0;
   readonly asked: string[] = [];
   #lastToken = 0;

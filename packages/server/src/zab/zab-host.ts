@@ -101,6 +101,8 @@ export interface ZabStorage {
   readonly historyId: number;
   /** The history is known to be committed at least up to this zxid. */
   readonly committedZxid: number;
+  /** Whether the log may end with writes that a standalone server has acknowledged. */
+  readonly mayHaveRunStandalone: boolean;
   /** Last zxid of the history, synced or not: the log's last, or the snapshot's when later. */
   readonly lastLoggedZxid: number;
   /** Bytes that are appended but not yet synced, and so still held in memory. */

@@ -18,6 +18,9 @@ export function whyForeign(host: LearnerHost, packet: Packet): string | null {
   if (isCut && packet.zxid < Math.min(committedZxid, lastLoggedZxid)) {
     return `it asks to undo committed transactions, up to zxid 0x${zxidToHex(committedZxid)}`;
   }
+  if (isCut && storage.mayHaveRunStandalone && packet.zxid < lastLoggedZxid) {
+    return 'it asks to undo transactions that a standalone server may have acknowledged';
+  }
   const zxid = isCut ? packet.zxid : lastLoggedZxid;
   const told = start < 0 ? EMPTY_BYTES : buffer.subarray(start, end);
   const own = matchPointIn(committedLog, zxid);
