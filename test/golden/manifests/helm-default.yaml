@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 3e327b7e65012567
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 21fb4b1a71c9a57e
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1

@@ -64,8 +64,14 @@
 {{- range $mounts }}{{ $isMounted = or $isMounted (hasPrefix (print (clean .) "/") (print $path "/")) }}{{ end -}}
 {{- if not $isMounted }}{{ fail (printf "extraConfig puts data into %s, which is not on a volume. Use the value dataLogDir, or mount a volume there" $path) }}{{ end -}}
 {{- end -}}
-{{- range $name, $value := omit $values.persistence "existingClaim" -}}
-{{- if and $value (regexMatch "(?i)claim|path" $name) }}{{ fail (printf "persistence.%s is not implemented, and the servers would start on other files. See values.yaml" $name) }}{{ end -}}
+{{- range $key, $volume := dict "persistence" $values.persistence "persistence.dataLogDir" ($values.persistence.dataLogDir | default dict) -}}
+{{- range $name, $value := omit $volume "existingClaim" -}}
+{{- if and $value (regexMatch "(?i)claim|path" $name) }}{{ fail (printf "%s.%s is not implemented, and the servers would start on other files. See values.yaml" $key $name) }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- range $name, $value := $values.metrics -}}
+{{- $isOn := ternary (compact (values (ternary $value dict (kindIs "map" $value)))) $value (kindIs "map" $value) -}}
+{{- if and $isOn (regexMatch "(?i)auth|tls|secure" $name) }}{{ fail (printf "metrics.%s is not implemented: the metrics port is not protected. Remove it, and restrict the port with networkPolicy" $name) }}{{ end -}}
 {{- end -}}
 {{- range $key := list "service" "externalAccess" -}}
 {{- $service := get $values $key | default dict -}}
@@ -225,6 +231,12 @@ ZOO_DATA_DIR cannot: their image overwrites it. */ -}}
 {{- end -}}
 {{- with .Values.networkPolicy -}}
 {{- if and (not .enabled) (eq (toString .allowExternal) "false") }}{{ $found = append $found "networkPolicy.allowExternal (set networkPolicy.enabled)" }}{{ end -}}
+{{- end -}}
+{{- if and (.Values.persistence.dataLogDir).existingClaim (not .Values.dataLogDir) -}}
+{{- $found = append $found "persistence.dataLogDir.existingClaim (set dataLogDir)" -}}
+{{- end -}}
+{{- if and .Values.service.loadBalancerSourceRanges (ne .Values.service.type "LoadBalancer") -}}
+{{- $found = append $found "service.loadBalancerSourceRanges (set service.type=LoadBalancer)" -}}
 {{- end -}}
 {{- join ", " $found -}}
 {{- end -}}
