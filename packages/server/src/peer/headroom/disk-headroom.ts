@@ -112,7 +112,7 @@ export class DiskHeadroom extends ResourceHeadroom {
   }
 
   /** `unwrittenBytes` are still queued for the log, so the report shows their space as free. */
-  onSpaces(spaces: DiskSpaces, unwrittenBytes = 0): void {
+  onSpaces(spaces: DiskSpaces, unwrittenBytes: number): void {
     this.#spaces = spaces;
     if (!this.isWritingSnapshot) {
       this.#afterSnapshotBytes = Number.POSITIVE_INFINITY;

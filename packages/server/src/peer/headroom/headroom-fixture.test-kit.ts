@@ -79,7 +79,7 @@ export class HeadroomFixture extends ServerFixture {
 
   setFree(freeBytes: number): void {
     const space = { freeBytes, sizeBytes: 50 * GIB };
-    this.server.headroom.disk.onSpaces({ log: space, snap: space, isShared: true });
+    this.server.headroom.disk.onSpaces({ log: space, snap: space, isShared: true }, 0);
     this.pass(200);
   }
 

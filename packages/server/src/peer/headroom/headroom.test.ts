@@ -76,7 +76,7 @@ describe('a full disk', () => {
     const { disk } = new HeadroomFixture().server.headroom;
     const refusalsAt = (freeMib: number): number => {
       const space = { freeBytes: freeMib * MIB, sizeBytes: 50 * GIB };
-      disk.onSpaces({ log: space, snap: space, isShared: true });
+      disk.onSpaces({ log: space, snap: space, isShared: true }, 0);
       disk.measure(GIB, 500 * MIB);
       return disk.refusals;
     };
@@ -187,7 +187,7 @@ describe('a full disk', () => {
     const { headroom } = new HeadroomFixture().server;
     const refusesBulkyAt = (freeMib: number): boolean => {
       const space = { freeBytes: freeMib * MIB, sizeBytes: 50 * GIB };
-      headroom.disk.onSpaces({ log: space, snap: space, isShared: true });
+      headroom.disk.onSpaces({ log: space, snap: space, isShared: true }, 0);
       headroom.measure();
       return (headroom.disk.refusals & Demand.BULKY) !== 0;
     };

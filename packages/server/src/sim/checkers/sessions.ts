@@ -357,7 +357,7 @@ function expectStat(
     return expectThat(found === wanted, property, gives);
   }
   for (const field of Object.keys(wanted) as (keyof Stat)[]) {
-    const gives = () => `${where()} gives ${field} ${found[field]}, wanted ${wanted[field]}`;
+    const gives = () => `${where()} gives ${field} ${found[field]}, expected ${wanted[field]}`;
     expectThat(found[field] === wanted[field], property, gives);
   }
 }

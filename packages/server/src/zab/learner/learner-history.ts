@@ -85,7 +85,9 @@ export class LearnerHistory {
     if (zxid <= this.#lastCommitted) return null;
     const head = this.#pending.peek();
     if (head === undefined) return gap('COMMIT without PROPOSAL', this.#lastSeen, zxid);
-    if (head.zxid !== zxid) return gap('COMMIT', head.zxid, zxid);
+    if (head.zxid !== zxid) {
+      return `out of order: COMMIT of ${zxid.toString(16)}, expected ${head.zxid.toString(16)}`;
+    }
     this.#pending.shift();
     this.#pendingBytes -= sizeOf(head);
     this.#apply(this.#loggingEpoch >= 0 ? head : this.#append(head), leaderSid);

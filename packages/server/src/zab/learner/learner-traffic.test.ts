@@ -83,7 +83,7 @@ const misplaced: readonly Misplaced[] = [
       [PROPOSAL, z(2, 2), 'x'],
       [COMMIT, z(2, 2)],
     ],
-    wanted: /COMMIT of 200000002 does not follow 200000001/,
+    wanted: /COMMIT of 200000002, expected 200000001/,
   },
   {
     name: 'a COMMIT of what was never proposed',

@@ -9,7 +9,7 @@ import { hostOf } from '../../../remote/members.ts';
 import type { EnsembleConfig, Member } from '../../../zab/ensemble-config.ts';
 import { makeVerifier } from '../../../zab/quorum-verifier.ts';
 
-/** Each StatefulSet owns 100 IDs from its first one, which excludes observers of other sets. */
+/** A StatefulSet has at most this many pods. Higher IDs belong to other sets, such as observers. */
 const IDS_PER_SET = 100;
 
 export interface SetSize {
