@@ -66,6 +66,15 @@ export function crc32OfView(view: DataView, start: number, end: number, seed = 0
       (t[0x100 | ((y >>> 16) & 0xff)] as number) ^
       (t[y >>> 24] as number);
   }
+  if (index + 4 <= end) {
+    const x = crc ^ view.getInt32(index, true);
+    crc =
+      (t[0x300 | (x & 0xff)] as number) ^
+      (t[0x200 | ((x >>> 8) & 0xff)] as number) ^
+      (t[0x100 | ((x >>> 16) & 0xff)] as number) ^
+      (t[x >>> 24] as number);
+    index += 4;
+  }
   for (; index < end; index = (index + 1) | 0) {
     crc = (crc >>> 8) ^ (t[(crc ^ view.getUint8(index)) & 0xff] as number);
   }

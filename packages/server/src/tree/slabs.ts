@@ -86,6 +86,8 @@ export class Slabs {
   readonly #sizes = new Array<BlockSize | null>(BLOCK_UNITS_MAX + 1).fill(null);
   #bytes = 0;
   #liveBytes = 0;
+  /** Whether the block that `alloc` returned last was never used, and so contains zeros. */
+  isLastZeroed = false;
 
   /** The total size of all slabs. */
   get bytes(): number {
@@ -104,6 +106,7 @@ export class Slabs {
     slab.liveCount++;
     this.#liveBytes += units << UNIT_SHIFT;
     const ref = slab.firstFree;
+    this.isLastZeroed = ref === 0;
     if (ref === 0) return ((slab.number << SLAB_SHIFT) | (slab.freshIndex++ * units)) >>> 0;
     slab.firstFree = (this.views[slab.number] as DataView).getUint32(offsetOf(ref), true);
     return ref;

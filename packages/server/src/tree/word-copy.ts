@@ -14,9 +14,18 @@ export function copyWords(
   sourceOffset: number,
   bytes: number,
 ): void {
+  // Little-endian access needs no byte swap on common CPUs.
   let done = 0;
+  for (const blocksEnd = (bytes - 15) | 0; done < blocksEnd; done = (done + 16) | 0) {
+    const to = (targetOffset + done) | 0;
+    const from = (sourceOffset + done) | 0;
+    target.setInt32(to, source.getInt32(from, true), true);
+    target.setInt32((to + 4) | 0, source.getInt32((from + 4) | 0, true), true);
+    target.setInt32((to + 8) | 0, source.getInt32((from + 8) | 0, true), true);
+    target.setInt32((to + 12) | 0, source.getInt32((from + 12) | 0, true), true);
+  }
   for (const wordsEnd = (bytes - 3) | 0; done < wordsEnd; done = (done + 4) | 0) {
-    target.setInt32(targetOffset + done, source.getInt32(sourceOffset + done));
+    target.setInt32(targetOffset + done, source.getInt32(sourceOffset + done, true), true);
   }
   for (; done < bytes; done = (done + 1) | 0) {
     target.setUint8(targetOffset + done, source.getUint8(sourceOffset + done));

@@ -148,13 +148,16 @@ export class ZnodeRecords implements PathHolder {
     const ref = this.slabs.alloc(units);
     const view = this.view(ref);
     const offset = offsetOf(ref);
-    for (let at = 0; at < HEADER_BYTES; at += 4) view.setInt32(offset + at, 0);
+    if (!this.slabs.isLastZeroed) {
+      for (let at = 0; at < HEADER_BYTES; at += 4) view.setInt32(offset + at, 0);
+    }
     view.setInt32(offset + ACL_ID, aclId, true);
     view.setUint16(offset + PATH_BYTES, long ? LONG_PATH : pathBytes, true);
     const digested = this.#digestEnabled && isDigested(path, pathStart, pathEnd);
     view.setUint16(offset + UNITS_AND_FLAGS, digested ? units | FLAG_DIGESTED : units, true);
     const start = offset + HEADER_BYTES;
     if (long) view.setUint32(start, this.#extents.add(path, pathStart, pathEnd), true);
+    else if (path === data) copyWords(view, start, this.#viewOf(data), pathStart, pathBytes);
     else copyInto(this.#slab(ref), start, path, pathStart, pathEnd);
     if (long || dataLength < 0 || dataLength > SHORT_DATA_BYTES_MAX) {
       this.#place(ref, data, dataStart, dataLength, CRC_UNKNOWN);
@@ -163,7 +166,7 @@ export class ZnodeRecords implements PathHolder {
     // The usual case, which decides how fast a snapshot loads: path and data are one range.
     const dataAt = start + pathBytes;
     view.setInt32(offset + DATA_LENGTH, dataLength);
-    copyWords(view, dataAt, this.#source.reset(data, 0, 0).view, dataStart, dataLength);
+    copyWords(view, dataAt, this.#viewOf(data), dataStart, dataLength);
     const crc = digested ? crc32OfView(view, start, dataAt + dataLength) : 0;
     view.setUint32(offset + CONTENT_CRC, crc, true);
     return ref;
@@ -395,6 +398,10 @@ export class ZnodeRecords implements PathHolder {
     } else {
       w.raw(this.#foundBytes, start, this.#foundEnd);
     }
+  }
+
+  #viewOf(source: Uint8Array): DataView {
+    return this.#source.reset(source, 0, 0).view;
   }
 
   #slab(ref: number): Uint8Array {
