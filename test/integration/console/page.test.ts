@@ -104,6 +104,7 @@ it('keeps 64-bit numbers and the compression through an edit by keyboard', async
     '-  "on": false',
     '+  "on": true',
   ]);
+  await page.getByRole('button', { name: 'Save' }).click({ trial: true });
   await page.keyboard.press('Enter');
   await page.getByRole('dialog').waitFor({ state: 'detached' });
   await zk.sync();
@@ -128,6 +129,7 @@ it('saves the first of two conflicting edits, and keeps the second as a draft', 
   const [first, second] = pages;
   await press(first, 'Save');
   await card(second, 'Data').locator('pre').first().getByText('edit 0').waitFor();
+  await second.getByRole('button', { name: 'Save' }).click({ trial: true });
   await second.getByRole('button', { name: 'Save' }).focus();
   await second.keyboard.down('Enter');
   await second.getByText('Your edit was not saved').waitFor();
@@ -142,6 +144,25 @@ it('saves the first of two conflicting edits, and keeps the second as a draft', 
   await press(second, 'Review changes');
   await press(second, 'Replace version 1');
   await waitFor('the second edit', 30_000, async () => (await getText(zk, '/shared')) === 'edit 1');
+});
+
+it('takes a double-click or a double key press as one confirmation', async () => {
+  await ensurePath(zk, '/twice/a');
+  const page = await open('/tree/twice');
+  const button = (name: RegExp) => page.getByRole('dialog').getByRole('button', { name });
+  await press(page, 'Delete');
+  await button(/^Delete 2 znodes/).waitFor();
+  await zk.create('/twice/b');
+  await button(/^Delete 2 znodes/).click();
+  // The second click comes as soon as the button is back, and a key press follows it.
+  await button(/^Delete 3 znodes/).dispatchEvent('click', { detail: 2 });
+  await button(/^Delete 3 znodes/).press('Enter');
+  await button(/^Cancel/).dispatchEvent('click', { detail: 2 });
+  await button(/^Delete 3 znodes/).click({ trial: true });
+  await zk.sync();
+  assert.equal((await zk.getChildren('/twice')).children.length, 2);
+  await button(/^Delete 3 znodes/).click();
+  await waitFor('the deletion', 30_000, async () => (await zk.exists('/twice')) === null);
 });
 
 it('asks before the Back button discards a draft', async () => {

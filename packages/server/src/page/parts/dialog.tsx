@@ -4,7 +4,7 @@
  */
 
 import type { ComponentChildren } from 'preact';
-import { useLayoutEffect, useRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 
 interface DialogProps {
   readonly title: string;
@@ -22,23 +22,48 @@ interface DialogProps {
   readonly onClose: () => void;
 }
 
+/** The usual time limit of a double-click. */
+const SETTLE_MS = 500;
+
+/**
+ * False for a moment after the main button has changed its meaning. A second click or key press
+ * must not confirm a step that the visitor has not seen, such as overwriting another's change.
+ */
+function useIsSettled(label: string | null): boolean {
+  const step = useMemo(() => ({}), [label]);
+  const [settled, setSettled] = useState(step);
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(step), SETTLE_MS);
+    return () => clearTimeout(timer);
+  }, [step]);
+  return settled === step;
+}
+
+/** The second click of a double-click may land on another button, because the dialog changed. */
+function ignoreRepeatedClick(event: MouseEvent): void {
+  if (event.detail <= 1) return;
+  event.preventDefault();
+  event.stopPropagation();
+}
+
 export function Dialog(props: DialogProps) {
   const { title, submit, isBusy = false, close = 'Cancel' } = props;
   const dialog = useRef<HTMLDialogElement>(null);
+  const isReady = useIsSettled(submit) && !isBusy;
   useLayoutEffect(() => {
     const element = dialog.current;
     element?.showModal();
     return () => element?.close();
   }, []);
   const onKeyDown = (event: KeyboardEvent): void => {
-    // A held key must not confirm the next step, such as the overwriting of another's change.
+    // A held key must not confirm the next step.
     if (event.repeat && event.target instanceof HTMLButtonElement && event.key !== 'Tab')
       event.preventDefault();
     if (event.key === 'Escape' && (isBusy || props.isDirty)) event.preventDefault();
   };
   const onSubmit = (event: Event): void => {
     event.preventDefault();
-    if (submit !== null && !isBusy) props.onSubmit?.();
+    if (submit !== null && isReady) props.onSubmit?.();
   };
   return (
     <dialog
@@ -51,7 +76,7 @@ export function Dialog(props: DialogProps) {
       <form onSubmit={onSubmit}>
         <h2>{title}</h2>
         {props.children}
-        <footer>
+        <footer onClickCapture={ignoreRepeatedClick}>
           {props.more}
           <button type="button" disabled={isBusy} onClick={props.onClose}>
             {close}
@@ -60,7 +85,7 @@ export function Dialog(props: DialogProps) {
             <button
               type="submit"
               class={props.isDangerous ? 'danger' : 'primary'}
-              aria-disabled={isBusy}
+              aria-disabled={!isReady}
             >
               {submit}
             </button>
