@@ -16,7 +16,11 @@ export async function askEvents(
   tls: ConnectionOptions | null,
 ): Promise<readonly NotableEvent[] | string> {
   const answer = await askWord(host, port, 'evnt', ASK_MS_MAX, tls);
-  if (answer.startsWith('{"events":[')) return JSON.parse(answer).events;
+  if (answer.startsWith('{"events":[')) return JSON.parse(answer).events.filter(isEvent);
   if (answer.includes('not in the whitelist')) return 'add evnt to its 4lw.commands.whitelist';
   return 'it does not support evnt, the four-letter word of Zabra that lists events';
+}
+
+function isEvent(event: Partial<NotableEvent> | null): boolean {
+  return typeof event?.timeMs === 'number' && typeof event.text === 'string';
 }

@@ -99,7 +99,7 @@ function addPart(tree: WrittenTree, text: string, onZnode: (bytes: number) => vo
   for (const { path, value, offset } of entries) {
     const reason = tree.add(path, value);
     if (reason !== null) fail(offset, reason);
-    onZnode(text.length / entries.length);
+    if (!tree.isCounterOfListed(path)) onZnode(text.length / entries.length);
   }
 }
 

@@ -40,6 +40,12 @@ export class WrittenTree implements TreeSource {
     return this.#index.count === 1 && this.#spool.size === 0;
   }
 
+  /** Whether an added entry is the sequence counter of a znode that has its own entry. */
+  isCounterOfListed(path: string): boolean {
+    if (path.length <= 1 || !path.endsWith('/')) return false;
+    return this.#index.get(this.#index.find(path.slice(0, -1), true), Field.RECORD_BYTES) > 0;
+  }
+
   /** Returns what is wrong with the entry, or null. */
   add(path: string, value: Value): string | null {
     const isCounter = path.length > 1 && path.endsWith('/');

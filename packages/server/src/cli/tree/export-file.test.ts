@@ -103,3 +103,11 @@ describe('readExport', () => {
     });
   });
 });
+
+it('counts a znode once, whether or not it has a sequence counter', async () => {
+  const file = Buffer.from('/a: x\n/a/: 5\n/b/: 7\n');
+  let count = 0;
+  const tree = await readExport([file], 'the file', () => count++);
+  await tree.close();
+  assert.equal(count, 2);
+});

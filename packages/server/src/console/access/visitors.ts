@@ -23,12 +23,16 @@ interface Visitor {
   /** The login, and not the console's certificate, makes the session a super user. */
   readonly isSuper: boolean;
   usedMs: number;
+  /** When a request first found the client without a server; absent while it has one. */
+  unreachableSinceMs?: number | undefined;
 }
 
 /** Well below the 60 connections that a server accepts from one address by default. */
 const SIGNED_IN_MAX = 32;
 const IDLE_MS_MAX = 30 * 60_000;
 const CONNECT_MS_MAX = 4000;
+/** Servers refuse a client that has seen a later zxid, so after a data loss it must be replaced. */
+const UNREACHABLE_MS_MAX = 30_000;
 const ANONYMOUS = '';
 const ENDED: readonly string[] = ['CLOSED', 'AUTH_FAILED', 'EXPIRED'];
 
@@ -86,9 +90,10 @@ export class Visitors {
 
   async access(key: string): Promise<Access> {
     const visitor = this.#visitor(key);
-    if (ENDED.includes(visitor.client.state)) visitor.client = this.#open(visitor.login);
+    this.#renew(visitor);
     const { client, login } = visitor;
     const identities = await identitiesOf(client);
+    visitor.unreachableSinceMs = undefined;
     const ids = identities.filter((one) => one.authScheme === 'sasl').map((one) => one.user);
     const isDigest = login?.scheme === 'digest';
     const grants = {
@@ -113,6 +118,17 @@ export class Visitors {
     if (visitor === undefined) throw new Refusal('signed-out', 'You are signed out. Sign in again');
     visitor.usedMs = Date.now();
     return visitor;
+  }
+
+  #renew(visitor: Visitor): void {
+    const { client, login } = visitor;
+    if (client.state === 'CONNECTED') return;
+    visitor.unreachableSinceMs ??= Date.now();
+    const isStuck = Date.now() - visitor.unreachableSinceMs > UNREACHABLE_MS_MAX;
+    if (!isStuck && !ENDED.includes(client.state)) return;
+    client.abandon();
+    visitor.client = this.#open(login);
+    visitor.unreachableSinceMs = undefined;
   }
 
   #open(login: Login | null): ZooKeeperClient {
