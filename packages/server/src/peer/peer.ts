@@ -28,6 +28,7 @@ import { MemorySaver } from './memory-saver.ts';
 import { EnsembleMember } from './roles/ensemble-member.ts';
 import { SnapshotKeeper } from './snapshot-keeper.ts';
 import { UnreadOutput } from './unread-output.ts';
+import { WatchShedder } from './watch-shedder.ts';
 import type { MetricRow } from './view/metrics.ts';
 import { PeerView } from './view/peer-view.ts';
 
@@ -53,6 +54,7 @@ export class Peer {
   readonly #snapshots: SnapshotKeeper;
   readonly #saver: MemorySaver;
   readonly #unread: UnreadOutput;
+  readonly #shedder: WatchShedder;
   #isStopping = false;
   #restored: { readonly token: number; readonly whenOver: () => void } | null = null;
   #stopToken = 0;
@@ -72,6 +74,7 @@ export class Peer {
     this.#saver = new MemorySaver(this.#server);
     this.#unread = new UnreadOutput(this.#server);
     this.#clients = new Clients(this.#server, (word, tail) => this.#view.answer(word, tail));
+    this.#shedder = new WatchShedder(this.#server, this.#clients);
     const { ensemble } = seed.config;
     this.#member =
       ensemble === null ? null : new EnsembleMember(this.#server, this.#clients, ensemble);
@@ -236,6 +239,7 @@ export class Peer {
     }
     server.headroom.tick(server.nowMs());
     this.#saver.tick();
+    this.#shedder.tick();
     this.#member?.tick();
     this.#solo?.tick();
     this.#farewell.tick();

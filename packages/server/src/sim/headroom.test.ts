@@ -8,6 +8,7 @@ import { createRequest, setRequest } from './drill.test-kit.ts';
 
 const MIB = 2 ** 20;
 const RELEASING = 'Releasing the current tree';
+const PURGING = { autopurgeIntervalMs: 3_600_000 };
 
 class RoomDrill extends DamageDrill {
   #count = 0;
@@ -83,6 +84,39 @@ describe('followers that are low on memory or disk', () => {
     assert.equal(rewrite(), ErrorCode.OPERATIONTIMEOUT);
   });
 
+  it('delay large rewrites for a minute at most, until the last of them has purged', () => {
+    const drill = new RoomDrill(PURGING);
+    const [leader, [first = 0, second = 0]] = [drill.leader(), drill.followers];
+    const data = 'x'.repeat(10_000);
+    drill.ask(createRequest('/large', data), leader);
+    const rewrite = () => drill.ask(setRequest('/large', data), leader)?.code;
+    for (const sid of [first, second]) drill.setFree(sid, 200);
+    drill.setFree(second, 1000);
+    assert.ok(drill.takesGrowth(leader));
+    assert.equal(rewrite(), ErrorCode.OPERATIONTIMEOUT);
+    drill.run(60_000);
+    assert.equal(rewrite(), ErrorCode.OK);
+  });
+
+  it('replace their log with a snapshot before it fills the disk, with autopurge only', () => {
+    for (const plan of [PURGING, {}]) {
+      const drill = new RoomDrill(plan);
+      const [first = 0] = drill.followers;
+      drill.writeSome();
+      drill.forget();
+      drill.setFree(first, 60);
+      drill.settle();
+      assert.equal(drill.hasSaid(first, 'Getting a snapshot'), plan === PURGING);
+      // The disk is still full, so something else fills it, and another snapshot would not help.
+      drill.forget();
+      drill.writeSome();
+      drill.run(3000);
+      assert.ok(!drill.hasSaid(first, 'Getting a snapshot'));
+      assert.ok(!drill.hasSaid(first, 'almost filled the disk'));
+      drill.expectEverything();
+    }
+  });
+
   it('get a DIFF instead of a snapshot from a leader whose disk is low too', () => {
     for (const [freeMib, kind] of [
       [10_000, 'SNAP'],
@@ -114,6 +148,26 @@ describe('followers that are low on memory or disk', () => {
       const part = drill.metric(sid, 'zabra_memory_used_bytes') / MIB;
       assert.ok(part > 0.7 && part < 1.25, `${part} of the capacity`);
     }
+  });
+
+  it('break no guarantee while they replace their logs under load and failures', () => {
+    let replacedCount = 0;
+    for (let seed = 1; seed <= 5; seed++) {
+      const drill = new RoomDrill(PURGING);
+      const prng = new Prng(seed);
+      for (const sid of drill.sids) drill.load([sid, (sid % 3) + 1], 5000);
+      for (let step = 0; step < 30; step++) {
+        const sid = prng.pick(drill.sids);
+        if (prng.chance(1, 5)) drill.cut(sid);
+        drill.setFree(sid, prng.pick([50, 1000, 1000]));
+      }
+      drill.endLoads();
+      for (const sid of drill.sids) drill.setFree(sid, 1000);
+      drill.settle();
+      for (const sid of drill.sids) replacedCount += drill.countOf(sid, /no room for more trans/);
+      assert.ok(drill.sids.every((sid) => drill.takesGrowth(sid)));
+    }
+    assert.ok(replacedCount >= 5, `${replacedCount}`);
   });
 
   it('break no guarantee while free space varies under load and failures', () => {

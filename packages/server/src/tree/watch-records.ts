@@ -121,6 +121,13 @@ export class WatchRecords implements PathHolder {
     return bytesEqual(this.#slab(ref), from, from + length, buffer, start, end);
   }
 
+  /** The size of a path's record, including the path. */
+  recordBytes(ref: number): number {
+    const length = this.#pathField(ref);
+    if (length !== LONG_PATH) return PATH + length;
+    return LONG_PATH_END + this.#extents.get(this.#get(ref, LONG_PATH_EXTENT)).length;
+  }
+
   /** Decodes at most the first `bytesMax` bytes of the path. */
   path(ref: number, bytesMax: number = Number.POSITIVE_INFINITY): string {
     const length = this.#pathField(ref);

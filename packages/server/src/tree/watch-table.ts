@@ -215,6 +215,15 @@ export class WatchTable {
     return this.#entries.get(watcherId)?.edges.size ?? 0;
   }
 
+  /** Estimates the memory of the watcher's watches, as if no other watcher shared their paths. */
+  bytesOf(watcherId: number): number {
+    let bytes = this.#entries.get(watcherId)?.edges.bytes ?? 0;
+    this.forEachPathOf(watcherId, (ref) => {
+      bytes += this.#records.recordBytes(ref);
+    });
+    return bytes;
+  }
+
   /** Visits the watcher's paths, as the refs used in `WatchSite`. */
   forEachPathOf(watcherId: number, visit: (ref: number) => void): void {
     const records = this.#records;

@@ -391,6 +391,8 @@ export class ScriptLearnerHost extends ScriptHost implements LearnerHost {
     return 0;
   }
 
+  readonly needsLogReplaced = false;
+
   keepHistory(): void {
     this.deeds.push('keep our history');
   }

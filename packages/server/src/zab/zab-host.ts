@@ -344,6 +344,8 @@ export interface LearnerHost extends ZabHost {
    * then calls `onSnapshotReceived` with null or an error. The current state is unchanged.
    */
   receiveSnapshot(link: PacketLink, zxid: number): void;
+  /** Whether the disk has room for a snapshot in place of the log, but not for more log. */
+  readonly needsLogReplaced: boolean;
   /** The zxid of the oldest client write in our history, or 0. */
   readonly writtenSince: number;
   /**

@@ -167,7 +167,8 @@ export class DiskHeadroom extends ResourceHeadroom {
 
   protected describe(): string {
     const spaces = this.#spaces as DiskSpaces;
-    const { log, isShared } = spaces;
+    const { isShared } = spaces;
+    const log = { ...spaces.log, freeBytes: Math.max(0, this.#logFreeBytes(spaces)) };
     const snap = { ...spaces.snap, freeBytes: Math.max(0, this.#snapFreeBytes(spaces)) };
     const free = ({ freeBytes }: DiskSpace, name: string): string =>
       `${mibText(freeBytes)} are free in ${name}`;

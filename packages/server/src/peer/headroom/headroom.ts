@@ -33,6 +33,10 @@ const RESERVE_PATH_BYTES_MAX = 1024;
 /** Parts of the capacity: what watches may have in a full server, and leave for writes. */
 const WATCH_SHARE = 1 / 8;
 const WATCH_MARGIN = 1 / 20;
+/** Of the capacity. Removing fewer watches would not save a member. */
+const SHED_WATCHES_PART = 1 / 16;
+/** How long a member may delay large writes while it finishes its purge. */
+const PURGE_WAIT_MS = 60_000;
 /** Of the disk's reserve: what large writes that fail may use. */
 const FAILED_PART = 1 / 8;
 const PASS_MS = 1000;
@@ -74,6 +78,9 @@ export class Headroom {
   #listLogAtMs = 0;
   readonly #hasAutopurge: boolean;
   #passAtMs = 0;
+  #growthRefusedMs = Number.NEGATIVE_INFINITY;
+  /** What replacing the log with a snapshot would free at least; unknown at first. */
+  #replaceableBytes = Number.POSITIVE_INFINITY;
 
   constructor(database: Database, config: HeadroomConfig, reader: DiskReader, log: HeadroomLog) {
     this.#database = database;
@@ -102,6 +109,29 @@ export class Headroom {
   /** False: no write needs to be judged. */
   get isRefusing(): boolean {
     return this.refusals !== 0 || this.#orderedCost > this.#costMax;
+  }
+
+  /** Whether this member's watches keep it from storing what the ensemble accepts. */
+  get needsWatchMemory(): boolean {
+    const { memory } = this;
+    const isOverrun = this.refusals & Demand.GROWING ? memory.isFarOver : !memory.hasHalfReserve;
+    return isOverrun && memory.watchBytes > memory.capacityBytes * SHED_WATCHES_PART;
+  }
+
+  /**
+   * Whether the log is about to fill the disk, and a snapshot from the leader should replace it.
+   * Without autopurge, the operator has not allowed the removal of log files.
+   */
+  get needsLogReplaced(): boolean {
+    const { disk } = this;
+    if (!this.#hasAutopurge || (disk.refusals & Demand.RESERVE) === 0) return false;
+    const isWorthwhile = this.#replaceableBytes > disk.reserveBytes / 4;
+    return isWorthwhile && disk.whyNoSnapshot(this.#database.snapshotBytes, 'repair') === null;
+  }
+
+  /** Whether growth was refused so recently that a member may still be purging. */
+  get mayAwaitPurge(): boolean {
+    return this.#hasAutopurge && this.#nowMs < this.#growthRefusedMs + PURGE_WAIT_MS;
   }
 
   get memoryLevel(): number {
@@ -139,7 +169,12 @@ export class Headroom {
     this.appliedCost += costOf(proposal);
     const bytes = proposal.end - proposal.start;
     this.disk.loggedBytes += bytes;
+    this.#replaceableBytes += bytes;
     this.#inFlightBytes = Math.max(0, this.#inFlightBytes - bytes);
+  }
+
+  onLogReplaced(): void {
+    this.#replaceableBytes = 0;
   }
 
   /** A role begins, and nothing that this server proposed earlier is in flight. */
@@ -154,6 +189,7 @@ export class Headroom {
     const wasRefusing = this.refusals !== 0;
     this.refusals = refusals;
     this.#costMax = costMax;
+    if ((refusals & Demand.GROWING) !== 0) this.#growthRefusedMs = this.#nowMs;
     if ((refusals & Demand.BULKY) === 0) this.#failingWrites.largeBytes = 0;
     if (wasRefusing === (refusals !== 0)) return;
     const refusing = `Refusing writes that grow the data: ${who}. Clients get OPERATIONTIMEOUT`;

@@ -89,6 +89,11 @@ export class MemoryHeadroom extends ResourceHeadroom {
     return this.headroomBytes > (-this.limitBytes * RESERVE_PART) / 2;
   }
 
+  /** More is in use than requests may take from the reserve. */
+  get isFarOver(): boolean {
+    return this.headroomBytes < -1.5 * this.limitBytes * RESERVE_PART;
+  }
+
   get refusals(): number {
     if (this.level !== Level.FULL) return 0;
     const isLarge = (this.#sample?.residentBytes ?? 0) > this.limitBytes * RELIEVED_PART;

@@ -57,7 +57,8 @@ export class QuorumHeadroom {
       costMax = Math.min(costMax, this.#quorumCostMax(followers));
     }
     // On equal disks, the member that took the last snapshot is the first that rewrites would fill.
-    if ((refusals & Demand.GROWING) !== 0) {
+    // Members also finish their purges at different times.
+    if ((refusals & Demand.GROWING) !== 0 || own.mayAwaitPurge) {
       for (const { headroom } of followers) refusals |= headroom.refusals & Demand.BULKY;
     }
     const short = followers.filter(({ headroom }) => headroom.refusals !== 0).map(({ sid }) => sid);

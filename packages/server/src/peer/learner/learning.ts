@@ -14,7 +14,7 @@ import {
 } from '@zabra/protocol';
 import { keptName } from '../../log/file-names.ts';
 import { txnTimeMs } from '../../log/log-entry.ts';
-
+import { Demand } from '../../ops/demand.ts';
 import { Since } from '../../zab/declaration.ts';
 import { Learner } from '../../zab/learner/learner.ts';
 import type { Packet } from '../../zab/packet.ts';
@@ -227,6 +227,10 @@ export class Learning extends RoleHost implements LearnerHost {
     return this.server.state.writtenSince;
   }
 
+  get needsLogReplaced(): boolean {
+    return this.server.headroom.needsLogReplaced;
+  }
+
   keepHistory(): void {
     this.#isHistoryStrange = true;
   }
@@ -252,6 +256,7 @@ export class Learning extends RoleHost implements LearnerHost {
     state.agreement.copied = { ...intake.load.digest, zxid: intake.zxid };
     this.isMemoryUnbacked = true;
     committedLog.clear();
+    this.server.headroom.onLogReplaced();
     if (!config.reconfigEnabled) this.parts.reconfiguration.show();
     const digest = config.digestEnabled ? (isExact ? state.digest() : UNKNOWN_DIGEST) : null;
     const { zxid } = intake;
@@ -409,8 +414,15 @@ export class Learning extends RoleHost implements LearnerHost {
     this.learner.tick();
     this.observers?.master.tick(this.server.headroom.refusals);
     this.#headroomReport?.tick();
-    const doubt = this.learner.serving ? this.stateCheck.tick() : null;
+    const doubt = this.learner.serving ? (this.stateCheck.tick() ?? this.#whyOverrun) : null;
     if (doubt !== null) this.leave(doubt);
+  }
+
+  /** The leader does not wait for a minority, which would exit when its disk is full. */
+  get #whyOverrun(): string | null {
+    const { headroom } = this.server;
+    const isOverrun = (headroom.refusals & Demand.NEUTRAL) === 0 && headroom.needsLogReplaced;
+    return isOverrun ? 'the transaction log has almost filled the disk' : null;
   }
 
   /** The role has ended: disconnects observers and discards a partly received snapshot. */

@@ -330,6 +330,8 @@ export class Learner {
     } else if (stranger !== null) {
       this.#host.keepHistory();
       this.#askForSnapshot(stranger);
+    } else if (type !== PacketType.SNAP && this.#host.needsLogReplaced) {
+      this.#askForSnapshot('the disk has no room for more transactions');
     } else if (type === PacketType.DIFF) {
       this.#syncKind = 'DIFF';
       this.#host.log('info', 'Learner', `Getting a diff from the leader 0x${zxidToHex(zxid)}`);
