@@ -1,12 +1,14 @@
 /**
  * MemorySaver: keeps a server within its memory limit (ADR 33). It scales the buffers to the limit,
- * and compacts the tree when deletions have fragmented its memory.
+ * compacts the tree when deletions have fragmented its memory, and sheds watches as a last resort.
  */
 
 import type { Compaction } from '../tree/compaction.ts';
 import { type DataTree, RETAINED_BYTES_MAX_DEFAULT } from '../tree/data-tree.ts';
+import type { Clients } from './clients/clients.ts';
 import type { ServerContext } from './context/server-context.ts';
 import { Level } from './headroom/resource-headroom.ts';
+import { shedWatchers } from './watch-shedding.ts';
 
 /** A fraction of the memory limit. */
 const COMMITTED_LOG_PART = 1 / 32;
@@ -16,6 +18,7 @@ const COMPACTION_PAUSE_MS = 1000;
 
 export class MemorySaver {
   readonly #server: ServerContext;
+  readonly #clients: Clients;
   #version = -1;
   #pass: { readonly tree: DataTree; readonly compaction: Compaction } | null = null;
   #isMoving = false;
@@ -23,8 +26,9 @@ export class MemorySaver {
   /** The fewest bytes in holes since the last pass, which could not close those. */
   #leftBytes = 0;
 
-  constructor(server: ServerContext) {
+  constructor(server: ServerContext, clients: Clients) {
     this.#server = server;
+    this.#clients = clients;
   }
 
   /** Memory is full, and a compaction is freeing some. */
@@ -41,6 +45,7 @@ export class MemorySaver {
     const { tree } = state.database;
     const { level, limitBytes, capacityBytes, spareBytes } = headroom.memory;
     if (headroom.memory.isPressed) tree.childLists.clear();
+    if (headroom.needsWatchMemory) shedWatchers(this.#server, this.#clients);
     const isScarce = level !== Level.AMPLE;
     committedLog.limitBytes(limitBytes * COMMITTED_LOG_PART);
     // A snapshot that would retain more than this is aborted and restarted.

@@ -28,7 +28,6 @@ import { MemorySaver } from './memory-saver.ts';
 import { EnsembleMember } from './roles/ensemble-member.ts';
 import { SnapshotKeeper } from './snapshot-keeper.ts';
 import { UnreadOutput } from './unread-output.ts';
-import { WatchShedder } from './watch-shedder.ts';
 import type { MetricRow } from './view/metrics.ts';
 import { PeerView } from './view/peer-view.ts';
 
@@ -54,7 +53,6 @@ export class Peer {
   readonly #snapshots: SnapshotKeeper;
   readonly #saver: MemorySaver;
   readonly #unread: UnreadOutput;
-  readonly #shedder: WatchShedder;
   #isStopping = false;
   #restored: { readonly token: number; readonly whenOver: () => void } | null = null;
   #stopToken = 0;
@@ -71,10 +69,9 @@ export class Peer {
     this.#server = new ServerContext(seed, listener, nowMs, wallMs);
     this.ready = this.#server.ready;
     this.#snapshots = new SnapshotKeeper(this.#server);
-    this.#saver = new MemorySaver(this.#server);
     this.#unread = new UnreadOutput(this.#server);
     this.#clients = new Clients(this.#server, (word, tail) => this.#view.answer(word, tail));
-    this.#shedder = new WatchShedder(this.#server, this.#clients);
+    this.#saver = new MemorySaver(this.#server, this.#clients);
     const { ensemble } = seed.config;
     this.#member =
       ensemble === null ? null : new EnsembleMember(this.#server, this.#clients, ensemble);
@@ -239,7 +236,6 @@ export class Peer {
     }
     server.headroom.tick(server.nowMs());
     this.#saver.tick();
-    this.#shedder.tick();
     this.#member?.tick();
     this.#solo?.tick();
     this.#farewell.tick();

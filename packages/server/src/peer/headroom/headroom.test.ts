@@ -6,7 +6,6 @@ import { CreateMode, OpCode, writeAclVector, writeStringVector } from '@zabra/pr
 import { Demand, RESERVE_EPHEMERALS_MAX } from '../../ops/demand.ts';
 import { FAILURES_MAX } from './failing-writes.ts';
 import { RESERVE_WATCHES_MAX } from './headroom.ts';
-import { WatchShedder } from '../watch-shedder.ts';
 import {
   children,
   create,
@@ -254,31 +253,6 @@ describe('full memory', () => {
     const other = fixture.client();
     assert.equal(fixture.ask(exists('/small', true), other), 'OK');
     assert.equal(fixture.ask(create('/lock', 10, CreateMode.EPHEMERAL), other), 'OK');
-  });
-
-  it('closes the connection with the largest watches when the data needs their memory', () => {
-    const fixture = new HeadroomFixture();
-    fixture.setLimit(LIMIT);
-    const [hoarder, modest] = [fixture.client(), fixture.client()];
-    for (let index = 0; index < 500; index++) fixture.ask(exists(`/${index}`, true), modest);
-    fixture.repeat((index) => exists(`/${index}`.padEnd(50_000, 'w'), true), hoarder);
-    fixture.repeat((index) => create(`/${index}`, 10_000));
-    const shedder = new WatchShedder(fixture.server, fixture.clients);
-    const runAWhile = (): void => {
-      for (let round = 0; round < 5; round++) {
-        fixture.pass(200);
-        shedder.tick();
-      }
-    };
-    runAWhile();
-    assert.equal(hoarder.connection.destroy, false, 'refusing growth is enough');
-    // As on a follower, the data grows regardless.
-    const { memory } = fixture.server.headroom;
-    const measure = memory.measure.bind(memory);
-    memory.measure = (bytes, watchBytes) => measure(bytes + LIMIT / 8, watchBytes);
-    runAWhile();
-    assert.deepEqual([hoarder.connection.destroy, modest.connection.destroy], [true, false]);
-    assert.equal(fixture.ask(create('/new')), 'OK');
   });
 
   it('closes a connection whose watches cannot be restored', () => {

@@ -1,0 +1,33 @@
+/** Tests which clients a server disconnects when their watches leave no room for the data. */
+
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { create, exists, HeadroomFixture, MIB } from './headroom/headroom-fixture.test-kit.ts';
+import { MemorySaver } from './memory-saver.ts';
+
+const LIMIT = 4 * MIB;
+
+it('closes the connection with the largest watches when the data needs their memory', () => {
+  const fixture = new HeadroomFixture();
+  fixture.setLimit(LIMIT);
+  const [hoarder, modest] = [fixture.client(), fixture.client()];
+  for (let index = 0; index < 500; index++) fixture.ask(exists(`/${index}`, true), modest);
+  fixture.repeat((index) => exists(`/${index}`.padEnd(50_000, 'w'), true), hoarder);
+  fixture.repeat((index) => create(`/${index}`, 10_000));
+  const saver = new MemorySaver(fixture.server, fixture.clients);
+  const runAWhile = (): void => {
+    for (let round = 0; round < 5; round++) {
+      fixture.pass(200);
+      saver.tick();
+    }
+  };
+  runAWhile();
+  assert.equal(hoarder.connection.destroy, false, 'refusing growth is enough');
+  // As on a follower, the data grows regardless.
+  const { memory } = fixture.server.headroom;
+  const measure = memory.measure.bind(memory);
+  memory.measure = (bytes, watchBytes) => measure(bytes + LIMIT / 8, watchBytes);
+  runAWhile();
+  assert.deepEqual([hoarder.connection.destroy, modest.connection.destroy], [true, false]);
+  assert.equal(fixture.ask(create('/new')), 'OK');
+});

@@ -1,0 +1,28 @@
+/**
+ * Disconnects the clients with the largest watches before a member runs out of memory (ADR 33).
+ * Watches are local to a member, so they can fill one member while the others have room. The leader
+ * then goes on accepting writes, and this member has to store them.
+ */
+
+import type { Clients } from './clients/clients.ts';
+import type { ServerContext } from './context/server-context.ts';
+import { mibText } from './headroom/resource-headroom.ts';
+
+/** The part of all watches, by size, that one call removes at least. */
+const SHED_PART = 1 / 8;
+
+export function shedWatchers(server: ServerContext, clients: Clients): void {
+  const { watches } = server.state.database;
+  const holders = [...clients.connections()]
+    .map((connection) => ({ connection, bytes: watches.bytesOf(connection.watcherId) }))
+    .sort((a, b) => b.bytes - a.bytes);
+  let leftBytes = holders.reduce((sum, { bytes }) => sum + bytes, 0) * SHED_PART;
+  for (const { connection, bytes } of holders) {
+    if (leftBytes <= 0) return;
+    leftBytes -= bytes;
+    if (connection.destroy) continue;
+    const why = `its watches use ${mibText(bytes)} of the memory that the data needs`;
+    server.log('warn', 'Headroom', `Closing ${connection.address}: ${why} (see zabra.memoryLimit)`);
+    connection.closeNow();
+  }
+}
