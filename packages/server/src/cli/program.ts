@@ -165,13 +165,13 @@ function addOperations(program: Command): void {
   const handOver = program
     .command('hand-over')
     .summary('Transfer leadership to another server')
-    .description('Make the given server give up leadership. With --to, make it the leader instead')
+    .description('Transfer leadership away from host:port or, with --to, to host:port')
     .argument(
       '[host:port]',
       'The server; it must allow the four-letter words ydld and rqld',
       '127.0.0.1:2181',
     )
-    .option('--to', 'Make this server the leader')
+    .option('--to', 'Make host:port the new leader')
     .option(...SECURE_OPTION)
     .action(async (address: string, options: HandOverOptions) => {
       await (await import('./hand-over-main.ts')).runHandOver(address, options);
@@ -224,8 +224,8 @@ function addRepairs(program: Command): void {
     .option('--backup <directory>', 'Copy the data files to this directory before recovery')
     .option(
       '--kept <directory>',
-      'Do not recover. Export to this directory the data that the server saved before the ' +
-        'leader overwrote it',
+      'Instead of recovering, export old data to this directory. A server saves its old data ' +
+        'if synchronizing with the leader would discard writes',
     )
     .option(
       '--yes <confirmation>',

@@ -1,8 +1,8 @@
 /**
  * Copies a server's data files for `zabra recover`, for two purposes:
  * - To back up the current files before a recovery changes anything.
- * - To export old data for `zabra recover --kept`. When a leader's data is about to overwrite
- *   client writes on a server, that server first saves its snapshots and logs under other names.
+ * - To export old data for `zabra recover --kept`. If synchronizing with the leader would discard
+ *   writes that the leader lacks, a server first saves its snapshots and logs under other names.
  *   The export copies these files into separate data directories.
  *
  * A copy shares disk blocks with the original if the file system supports that.

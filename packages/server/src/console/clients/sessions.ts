@@ -1,6 +1,6 @@
 /**
- * Lists an ensemble's sessions for the web console, with those of their ephemeral znodes and
- * watches that the user has permission to see.
+ * Lists an ensemble's sessions for the web console, with each session's ephemeral znodes and
+ * watches. Omits the znodes and watches that the user may not see.
  */
 
 import { type Access, aliasOf } from '../access/access.ts';

@@ -59,7 +59,7 @@ export class KerberosClient {
       return reason;
     }
     return (
-      `${reason}. Check in the server's log that it uses Kerberos as "${this.#target}". ` +
+      `${reason}. Check the server's log: its principal should be "${this.#target}". ` +
       `If it uses another principal, set ${SERVER_SETTINGS}`
     );
   }

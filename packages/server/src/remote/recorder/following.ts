@@ -73,7 +73,7 @@ export async function takeCopy(
     if (state.lastProcessedZxid >= zxid || counterOf(zxid) === 0) {
       return { state, timeMs: null, epoch, notes: [], damage: [] };
     }
-    throw new Error(`Cannot back up: the backup observer's files end before zxid ${hex(zxid)}`);
+    throw new Error(`Cannot back up: the data from the ensemble ends before zxid ${hex(zxid)}`);
   } finally {
     fs.rmSync(work, { recursive: true, force: true });
   }
