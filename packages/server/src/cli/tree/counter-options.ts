@@ -12,7 +12,7 @@ export function withCounters(command: Command): Command {
     .option('--no-counters', 'Do not copy the counters that number sequential znodes')
     .option(
       '--counter-limit <count>',
-      "Maximum increase of a znode's sequence counter at the target",
+      "Advance each sequence counter at the target by at most this much to match the source",
       parseCount,
       COUNTER_LIMIT_DEFAULT,
     );

@@ -141,7 +141,8 @@ async function deleteRoot(
   } catch (error) {
     // Servers that are full, a quota or an ACL may allow only the deletes.
     if (!RECEIPT_REFUSALS.some((code) => hasCode(error, code))) throw error;
-    say(`Cannot create "${path}". If this move is interrupted, check the source before retrying\n`);
+    const advice = 'If the move is interrupted, check the source before you retry';
+    say(`Cannot create the progress marker "${path}"; continuing without it. ${advice}\n`);
     await client.multi(deletes);
   }
 }

@@ -183,7 +183,7 @@ export class RollingFile {
     if (plain !== this.path) move(this.path, plain);
     const { onProgress } = this.#surroundings;
     this.#background = compressFile(plain, target, onProgress).catch((error: unknown) => {
-      const consequence = 'The archive will not expire: compress or delete it by hand';
+      const consequence = 'It will not be deleted automatically: compress or delete it by hand';
       this.#report(`Cannot compress the log archive "${plain}"`, error, consequence);
     });
   }

@@ -1,6 +1,6 @@
 /**
- * PeerStatus: the state that a server reports to the health port, tests and the simulator's
- * checkers. Each query creates a new value.
+ * PeerStatus describes a server's current state. The health port, the tests and the simulator read
+ * it. The server returns a new object each time.
  */
 
 export type Role = 'standalone' | 'looking' | 'leader' | 'follower' | 'observer';
