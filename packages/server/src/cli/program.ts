@@ -132,13 +132,13 @@ function addServers(program: Command): void {
     .description('Run a local ensemble and show its state. Ctrl-C stops it and keeps its data.')
     .option(
       '--base-port <port>',
-      'Client port of the first server. Its quorum, election and health ports are higher by ' +
-        '100, 200 and 1000',
+      'Client port of the first server. Add 100 to get its quorum port, 200 for its election ' +
+        'port, and 1000 for its health check port',
       '2181',
     )
     .option('--data <directory>', 'Directory for data and logs', './data')
     .option('--servers <count>', 'Number of servers', '3')
-    .option('--no-console', 'Do not start the web console, which uses the first client port + 1100')
+    .option('--no-console', 'Do not start the web console (its port is --base-port + 1100)')
     .action(async (options: EnsembleOptions) => {
       await (await import('./ensemble/ensemble-main.ts')).runEnsemble(options);
     });
@@ -165,13 +165,13 @@ function addOperations(program: Command): void {
   const handOver = program
     .command('hand-over')
     .summary('Transfer leadership to another server')
-    .description('Transfer leadership away from host:port or, with --to, to host:port')
-    .argument(
-      '[host:port]',
-      'The server; it must allow the four-letter words ydld and rqld',
-      '127.0.0.1:2181',
+    .description(
+      'Transfer leadership to another server. Without --to, host:port is the current leader, ' +
+        'which steps down. With --to, host:port is the follower that becomes the new leader.\n\n' +
+        'The server at host:port must list ydld and rqld in its 4lw.commands.whitelist.',
     )
-    .option('--to', 'Make host:port the new leader')
+    .argument('[host:port]', 'The server to send the request to', '127.0.0.1:2181')
+    .option('--to', 'Make host:port the new leader, instead of asking it to step down')
     .option(...SECURE_OPTION)
     .action(async (address: string, options: HandOverOptions) => {
       await (await import('./hand-over-main.ts')).runHandOver(address, options);
@@ -207,7 +207,7 @@ function addRepairs(program: Command): void {
   const recover = program
     .command('recover')
     .summary('Recover from the permanent loss of a quorum')
-    .description('Recover a stopped server when most members are lost or damaged')
+    .description('Rebuild an ensemble from a stopped server when most members are lost or damaged')
     .usage('[options] [-Dname=value ...] <zoo.cfg>')
     .argument('[arguments...]')
     .addOption(
@@ -218,14 +218,15 @@ function addRepairs(program: Command): void {
       ).preset(''),
     )
     .option('--accept-loss', 'With --merge, continue even if transactions may be lost')
-    .option('--keep <ids>', 'IDs of the members that remain (default: only this server)')
+    .option('--keep <ids>', 'Server IDs that stay in the ensemble (default: only this server)')
     .addOption(repeated('--add <line>', 'Add a member, given as a server.N line; may be repeated'))
-    .option('--epoch <number>', 'The new epoch (default: well above all known epochs)')
+    .option('--epoch <number>', 'Epoch after the recovery (default: well above all known epochs)')
     .option('--backup <directory>', 'Copy the data files to this directory before recovery')
     .option(
       '--kept <directory>',
-      'Instead of recovering, export old data to this directory. A server saves its old data ' +
-        'if synchronizing with the leader would discard writes',
+      "Export this server's zabra.kept.* files to this directory, without running a recovery. " +
+        "These files hold old data that the server set aside when the leader's data replaced it. " +
+        'This option is not related to --keep',
     )
     .option(
       '--yes <confirmation>',
@@ -249,9 +250,9 @@ function addOthers(program: Command): void {
     .command('sim')
     .summary('Simulate ensembles under injected faults')
     .description('Simulate ensembles under injected faults. The same seed repeats a run exactly.')
-    .requiredOption('--seed <number>', 'First seed')
-    .option('--count <number>', 'Number of consecutive seeds to run', '1')
-    .option('--damage', 'Also damage the simulated files')
+    .requiredOption('--seed <number>', 'Random seed of the first simulation')
+    .option('--count <number>', 'Number of simulations to run, with consecutive seeds', '1')
+    .option('--damage', 'Also corrupt files on the simulated disks')
     .option('--trace', 'Print every event')
     .action(async (options: SimArguments) => (await import('./sim-main.ts')).runSim(options));
   withExamples(sim, ['zabra sim --seed 1 --count 100']);

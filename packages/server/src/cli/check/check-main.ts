@@ -25,7 +25,7 @@ export function checkCommand(): Command {
     'Check whether this machine is fast enough for a server',
   ).helpCommand('help [command]', 'Show the help of a command');
   withSession(program.command('perf [servers...]'))
-    .description('Measure disk, CPU and the latency to each host:port (writes test data)')
+    .description('Measure disk sync time, CPU load and latency to the servers; writes test data')
     .option(
       '--directory <directory>',
       'Directory to test; choose one on the same disk as the transaction log',

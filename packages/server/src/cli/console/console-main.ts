@@ -19,30 +19,26 @@ export function consoleCommand(): Command {
     .option('--allow-edits', 'Let visitors edit znodes, subject to the ACL of each znode')
     .option(
       '--history <location>',
-      'Source of the change history: a scheduled backup, a data directory or a zoo.cfg',
+      'Scheduled backup, data directory or zoo.cfg from which to read past changes to znodes',
     )
     .addOption(
-      repeated('--audit-log <location>', 'Audit log, or a directory of them; may be repeated'),
+      repeated('--audit-log <location>', 'Audit log file or directory to read; may be repeated'),
     )
     .addOption(
       repeated(
         '--admin <scheme:id>',
-        'User who may see session IDs, as sasl:USER or digest:USER:HASH; may be repeated',
+        'Console user who may see session IDs, as sasl:USER or digest:USER:HASH; may be repeated',
       ),
     )
-    .option(
-      '--listen <host:port>',
-      'Address to listen on; port 0 selects a free port',
-      '127.0.0.1:2180',
-    )
+    .option('--listen <host:port>', 'Listen address; port 0 selects a free port', '127.0.0.1:2180')
     .option('--url <url>', 'Public URL of the console, if visitors connect from other machines')
     .option('--tls-cert <file>', 'Serve HTTPS with this PEM certificate chain')
     .option('--tls-key <file>', 'PEM private key of --tls-cert')
-    .option('--behind-proxy', 'Allow plain HTTP on any address, for a proxy that provides TLS')
-    .option('--token-file <file>', 'Read the access token from a file (default: a random token)')
+    .option('--behind-proxy', 'Allow plain HTTP on any address; use only behind a TLS proxy')
+    .option('--token-file <file>', 'File with the token for opening the console (default: random)')
     .option(
       '--admin-port <port>',
-      'AdminServer port, used if mntr is not enabled',
+      'Port of the AdminServer, which is queried if the four-letter word mntr is disabled',
       ADMIN_PORT_DEFAULT,
     )
     .action((servers: string, flags: ConsoleFlags) =>

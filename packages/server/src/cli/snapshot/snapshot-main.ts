@@ -57,11 +57,12 @@ export function snapshotCommand(): Command {
     .summary('Restore a backup')
     .description(
       'Restore a backup into the data directories of a zoo.cfg, or into an empty directory. ' +
-        'To restore a subtree on running servers, pass BACKUP:/path and host:port/path.',
+        'To restore a subtree on running servers, pass BACKUP:/path as <backup> and ' +
+        'host:port/path as <to>.',
     )
     .option('--epoch <number>', 'The new epoch (default: above all known epochs)', parseCount)
     .option('--keep-sessions', 'Restore sessions too; unsafe if there were writes after the backup')
-    .option('--yes', 'Confirm a restore to running servers, which deletes znodes not in the backup')
+    .option('--yes', 'Confirm a restore to running servers; znodes not in the backup are deleted')
     .action((from: string, to: string, flags: Typed<RestoreFlags>) =>
       run(() => restore(from, to, withParsed(flags))),
     );
@@ -108,7 +109,8 @@ function withMoment(command: Command): Command {
     )
     .option(
       '--timeline <number>',
-      'Timeline to read, as listed by "snapshot show". Each restore starts a new timeline',
+      'Timeline to read, as listed by "snapshot show". A timeline is one branch of the ' +
+        "ensemble's history; each restore starts a new one",
       parseCount,
     )
     .option('--accept-inexact', 'Allow a fuzzy snapshot, whose data may be inconsistent');

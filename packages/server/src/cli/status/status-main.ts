@@ -45,7 +45,7 @@ export function statusCommand(): Command {
     .option('--watch', 'Refresh continuously')
     .option(
       '--admin-port <port>',
-      'AdminServer port, used if mntr is not enabled',
+      'Port of the AdminServer, which is queried if the four-letter word mntr is disabled',
       (text) => String(parseCount(text)),
       ADMIN_PORT_DEFAULT,
     )

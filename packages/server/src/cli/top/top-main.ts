@@ -37,7 +37,7 @@ const CLEAR = '\x1b[H\x1b[J';
 export function topCommand(): Command {
   const program = newCommand(
     'zabra top',
-    'Show the busiest hosts, clients and paths of all members',
+    'Show the hosts, clients and znode paths that put the most load on an ensemble',
   )
     .exitOverride(exitAfterUsage)
     .argument('[servers]', 'One or more members, as host:port,host:port', '127.0.0.1:2181')

@@ -12,7 +12,8 @@ export function withCounters(command: Command): Command {
     .option('--no-counters', 'Do not copy the counters that number sequential znodes')
     .option(
       '--counter-limit <count>',
-      "Advance each sequence counter at the target by at most this much to match the source",
+      'Maximum number of increments for copying one sequence counter to the target. A counter ' +
+        'that needs more is skipped and reported as an error',
       parseCount,
       COUNTER_LIMIT_DEFAULT,
     );

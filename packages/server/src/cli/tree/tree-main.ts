@@ -89,7 +89,7 @@ function addReading(program: Command): void {
     });
   withSession(program.command('get <location>'))
     .description('Print the raw data of a znode')
-    .option('--text', 'Decompress the data and indent JSON')
+    .option('--text', 'Decompress the data if it is compressed, and pretty-print JSON')
     .action((place: string, flags: Flags<{ readonly text?: boolean }>) => {
       return look(place, flags, (subtree) => get(subtree, flags.text === true));
     });
@@ -126,7 +126,7 @@ function addSearching(program: Command): void {
       'Match znodes modified within this period, such as 90s or 1h',
       parseSeconds,
     )
-    .option('-l, --long', 'Show details, like ls --long')
+    .option('-l, --long', 'Show the same details as "zabra tree ls --long"')
     .action((place: string, flags: Flags<FindFlags>) => {
       return look(place, flags, (subtree) => find(subtree, flags, say));
     });

@@ -15,7 +15,7 @@ import type { StartFlags } from './start-main.ts';
 const CONFIG = '/etc/zookeeper/config';
 const PASSWORD_OPTION = [
   '--admin-password-file <file>',
-  'File with the password of the user "super"',
+  'File with the password of the ZooKeeper superuser, "super"',
   '/etc/zookeeper/admin/password',
 ] as const;
 
@@ -26,11 +26,11 @@ export function k8sCommand(): Command {
     'zabra k8s',
     'Run a server in a pod of a StatefulSet, or add and remove ensemble members',
   ).helpCommand('help [command]', 'Show the help of a command');
-  withPod(program.command('start').description('Run the server of this pod'))
-    .option('--config <path>', 'Shared zoo.cfg, or a directory of *.cfg files', CONFIG)
+  withPod(program.command('start').description('Configure and run the server in this pod'))
+    .option('--config <path>', 'zoo.cfg shared by all pods, or a directory of *.cfg files', CONFIG)
     .option(
       '--home <directory>',
-      'Persistent directory for the generated configuration, which is written to conf/',
+      'Persistent directory; the generated configuration is written to its conf/ subdirectory',
       '/var/lib/zookeeper',
     )
     .option('--members-file <file>', 'File with the number of voters; overrides --members', '')
@@ -39,7 +39,7 @@ export function k8sCommand(): Command {
   withChange(program.command('backup').description('Save a backup of a running ensemble'))
     .requiredOption('--to <directory>', 'Directory for the backups')
     .option('--keep <count>', 'Number of backups to keep; 0 keeps all', count, 0)
-    .option('--source <name>', 'Label for the backup; --keep ignores backups with other labels')
+    .option('--source <name>', 'Label of this backup; --keep deletes only backups with this label')
     .option('--config <path>', "The members' zoo.cfg; needed for quorum TLS", '')
     .option(
       '--id <id>',
@@ -80,14 +80,14 @@ function addMembershipCommands(program: Command): void {
     .action(async (flags: JoinFlags) => (await import('./change-main.ts')).runJoin(flags));
   const scaling = program
     .command('scale')
-    .description('Add or remove voters to match the number of pods');
+    .description('Add or remove voting members so that they match the pods of the StatefulSet');
   withPorts(withFirstOrdinal(withSession(scaling)))
     .requiredOption('--replicas <count>', 'New number of pods', count)
     .requiredOption('--set <name>', 'Name of the StatefulSet')
     .requiredOption('--domain <name>', 'Domain of the pods: SERVICE.NAMESPACE.svc.cluster.local')
-    .option('--shrink-only', 'Only remove voters; use before resizing the StatefulSet')
+    .option('--shrink-only', 'Remove voters but add none; use before resizing the StatefulSet')
     .option('--former-replicas <count>', 'Number of pods before the change', count, 0)
-    .option('--members-file <file>', 'File with the number of pods before the change', '')
+    .option('--members-file <file>', 'File that contains the value for --former-replicas', '')
     .option('--secure-port <port>', 'TLS client port to use if --client-port is 0', count, 2281)
     .option('--timeout <duration>', 'Time limit, such as 120 (seconds) or 30m', parseSeconds, 120)
     .action(async (flags: ScaleFlags) => (await import('./change-main.ts')).runScale(flags));
