@@ -72,7 +72,7 @@ export async function examineHistory(
     return { facts, state: null, voters: null };
   }
   if (readIntent(disk.reader) !== null) {
-    findings.add('CHANGE-UNFINISHED', 'The file "zabra.intent" exists');
+    findings.add('CHANGE-UNFINISHED', 'The file "zabra.intent" marks an unfinished log change');
   }
   if (survey.segments.length === 0 && survey.snapshots.length === 0) {
     const misplaced = misplacedHistory(directories);

@@ -32,7 +32,7 @@ export function readJvmProperties(
     const text = orElse('', () => fs.readFileSync(file, 'utf8').replace(/^\ufeff/, ''));
     const read = readAssignments(text, WANTED, variables);
     const isChanged = [...WANTED].some((word) => read.variables.get(word) !== variables.get(word));
-    if (isChanged) findings.add('FLAGS-FROM-FILE', `"${file}" sets flags of the server`);
+    if (isChanged) findings.add('FLAGS-FROM-FILE', `"${file}" sets JVM flags for the server`);
     for (const line of read.unreadable) {
       findings.add('FLAGS-UNREADABLE', `"${file}": ${line.split('=', 1)[0]}=...`);
     }

@@ -97,7 +97,7 @@ function examineSizes(census: Census, config: PeerConfig, findings: Findings): v
   const data = census.largestData;
   if (data.bytes > juteMaxBufferBytes) {
     const sentence = `"${data.path}" has ${counted(data.bytes, 'byte')} of data`;
-    findings.add('ZNODE-LARGE', `${sentence}, jute.maxbuffer is ${juteMaxBufferBytes}`);
+    findings.add('ZNODE-LARGE', `${sentence}, but jute.maxbuffer is ${juteMaxBufferBytes}`);
   }
   const children = census.largestChildren;
   if (children.bytes > outputBytesMax(config)) {

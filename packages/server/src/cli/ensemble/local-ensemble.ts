@@ -53,7 +53,7 @@ export class LocalEnsemble {
     if (!this.#screen.isTTY) {
       const ports = this.#plan.servers.map(({ clientPort }) => clientPort).join(', ');
       this.#screen.write(
-        `starting ${this.#servers.length} servers, clients at ${HOST}: ${ports}\n`,
+        `starting ${this.#servers.length} servers on ${HOST}, client ports ${ports}\n`,
       );
     }
     void this.#look();

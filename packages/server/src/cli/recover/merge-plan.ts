@@ -92,7 +92,7 @@ function whyUnrelated(one: MergeSource, other: MergeSource): string | null {
   const areNamed = one.historyId !== 0 && other.historyId !== 0;
   if (areNamed && one.historyId !== other.historyId) return 'their history IDs differ';
   if (predatesRecovery(one, other) || predatesRecovery(other, one)) {
-    return 'one was recovered after a loss of data, and the other has no transaction since then';
+    return 'one was recovered after a loss of data, and the other predates that recovery';
   }
   for (const [zxid, timeMs] of one.times) {
     if ((other.times.get(zxid) ?? timeMs) !== timeMs) return `they differ at ${hex(zxid)}`;

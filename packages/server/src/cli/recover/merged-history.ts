@@ -179,7 +179,7 @@ class PathReplay {
       } else if (!isConfirmed) {
         notes.push(`No transaction seems to be missing ${between}, but no digest confirms this`);
       } else if (leg.proof !== 'likely') {
-        notes.push(`Digests show that no znode changed ${between}, but sessions may have`);
+        notes.push(`Digests show that no znode changed ${between}, but sessions may have changed`);
       }
     }
     return isComplete ? 'done' : 'stopped';

@@ -29,7 +29,7 @@ export async function examineSurvivor(settings: ServerSettings) {
     if (failure !== null) refuse(failure.message);
     const { storage, state } = store;
     if (storage.damage !== null) refuse(`${storage.damage.reason}. ${MERGE}`);
-    if (storage.isEmpty) refuse('this server has no history; use a surviving member that has one');
+    if (storage.isEmpty) refuse('this server has no history on disk; use a survivor that has data');
     const { hi, lo } = state.digest();
     const isOwn = storage.ownSinceZxid <= storage.lastLoggedZxid;
     return {

@@ -71,7 +71,7 @@ export function claimEpoch(question: EpochQuestion, say: (line: string) => void)
   try {
     replaceFiles({ [shared]: text }, { flush: true });
   } catch (error) {
-    const remedy = `For a later restore to new disks, add --epoch ${epoch + 2 * EPOCH_LEAP}`;
+    const remedy = `If you later restore to new disks, add --epoch ${epoch + 2 * EPOCH_LEAP}`;
     say(`Cannot record this restore next to the backup: ${(error as Error).message}. ${remedy}`);
   }
   return epoch;

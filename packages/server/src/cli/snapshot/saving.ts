@@ -54,7 +54,7 @@ export async function save(from: string, to: string, flags: SaveFlags, say: Say)
   const zxid = state.lastProcessedZxid;
   const file = fileFor(to, zxid);
   if (file !== to && hasOtherState(file, state)) {
-    refuse(`"${file}" has the same zxid but different data. Name another directory`);
+    refuse(`"${file}" exists with the same zxid but different data. Choose another directory`);
   }
   await writeSnapshot(file, state);
   say(`Saved ${hex(zxid)}, ${state.database.tree.nodes.count} znodes, to "${file}"`);

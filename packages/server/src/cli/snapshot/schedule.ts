@@ -52,7 +52,7 @@ export async function record(
     const writer = new ArchiveWriter(archive);
     undo.push(() => writer.close());
     if (writer.tailFile !== null) {
-      say(`Some log entries are not in the manifest. Moved them to "${writer.tailFile}"`);
+      say(`Log entries missing from the backup manifest were moved to "${writer.tailFile}"`);
     }
     markArchived(directory);
     if (flags.metrics !== undefined) {

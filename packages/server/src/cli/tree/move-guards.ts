@@ -64,7 +64,7 @@ export async function refuseEmptying(from: Subtree, to: Subtree): Promise<void> 
   }
   for await (const { path, found } of walk([from, withoutSystemZnode(to)], everyChild)) {
     if (lasting(found[0]) !== null || lasting(found[1]) === null || path === '') continue;
-    const reason = `it has no data, and "${pathAt(to.root, path)}" would be deleted`;
+    const reason = `the source has no data, and "${pathAt(to.root, path)}" would be deleted`;
     const remedy =
       'The source may have moved already. Omit --mirror, or run "zabra tree cp --mirror" first';
     throw new Error(`Cannot mirror "${from.root}": ${reason}. ${remedy}`);

@@ -78,7 +78,7 @@ export async function move(
     }
     if (isResumed) await refuseOtherTarget(from, marker, to);
     if ((isResumed || isReceived) && sinceZxid === null) {
-      say('Resuming an interrupted move; nothing is deleted at the target\n');
+      say('Resuming an interrupted move; no znodes will be deleted at the target\n');
     }
     sinceZxid ??= (isReceived ? await client.exists(receiptOf(from)) : found)?.czxid ?? null;
     const mirror = sinceZxid === null && flags.mirror === true;

@@ -83,7 +83,7 @@ export function highestZxid(states: MemberStates): number {
 export function describeMembers(config: EnsembleConfig, states: MemberStates): string {
   const lines = config.members.map((member) => {
     const state = states.get(member.sid);
-    const does = state?.mode ?? `does not serve: ${state?.reason ?? '?'}`;
+    const does = state?.mode ?? `not serving: ${state?.reason ?? '?'}`;
     const zxid = state !== undefined && isServing(state) ? `, at 0x${zxidToHex(state.zxid)}` : '';
     return `  server ${member.sid} at ${hostOf(member)}, ${member.role}: ${does}${zxid}\n`;
   });

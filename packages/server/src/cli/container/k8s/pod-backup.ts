@@ -57,6 +57,6 @@ export async function backUp(options: BackupOptions, deadline: Deadline): Promis
     say(`Removed the old backup "${old}"`);
   }
   for (const old of exempt.map((each) => path.join(to, each))) {
-    say(`Kept "${old}": the ensemble may have lost its data since. Delete it if it is not needed`);
+    say(`Kept "${old}": it may hold data that the ensemble has lost. Delete it if not needed`);
   }
 }
