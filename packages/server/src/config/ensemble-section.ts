@@ -79,14 +79,14 @@ export function clientAddress(
   if (fixed.port === own.port && isNamed && !isEveryHost(own.host)) {
     // Comparing them would need DNS, whose answer may change.
     values.warn(
-      `Clients are served at ${own.host} (the server line), which must be the same address as ` +
-        `${fixed.host} (${key}Address)`,
+      `Listening for clients on ${own.host}, from this server's server.N line. That host ` +
+        `must be the same address as ${fixed.host} (${key}Address), which is not checked`,
     );
     return own;
   }
   throw new ConfigError(
     `Cannot serve clients at both ${formatHostPort(fixed)} (${key}) and ` +
-      `${formatHostPort(own)} (the server line): they must be equal`,
+      `${formatHostPort(own)} (the server.N line): they must be equal`,
   );
 }
 

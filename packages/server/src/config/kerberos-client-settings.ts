@@ -79,7 +79,7 @@ export function kerberosClientSettings(
   const needs = 'useKeyTab=true, keyTab="..." and principal="..."';
   if (keytab === null && !usesCache) throw refusal(`expected useTicketCache=true, or ${needs}`);
   if (keytab === null && (wantsKeytab || named !== null)) {
-    values.warn(`Ignoring the keytab in ${where}: it needs ${needs}`);
+    values.warn(`Ignoring the keytab in ${where}: using a keytab requires ${needs}`);
   }
   if (keytab !== null && !usesCache) checkReadable(keytab, where);
   return {

@@ -79,7 +79,7 @@ class LogbackFile {
     if (own !== undefined && own !== (property(name) ?? own)) {
       this.#warnings.add(
         `Logging configuration: the system property "${name}" is ignored, because ` +
-          `"${this.#file}" defines it. To use the property, define it as "\${${name}:-default}"`,
+          `"${this.#file}" sets it. To use the property, write "\${${name}:-default}" in that file`,
       );
     }
     return own ?? property(name) ?? builtIn(name) ?? environment(name);

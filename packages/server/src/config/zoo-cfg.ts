@@ -144,7 +144,7 @@ function checkMember(values: ConfigValues, myid: number | null, isListed: boolea
   }
   if (values.get('extendedTypesEnabled') && myid > EXTENDED_SID_MAX) {
     throw refusal(
-      `My id ${myid} is above ${EXTENDED_SID_MAX}, the maximum with extendedTypesEnabled`,
+      `The myid ${myid} is above ${EXTENDED_SID_MAX}, the maximum when extendedTypesEnabled=true`,
     );
   }
 }

@@ -93,7 +93,7 @@ export class Router {
     const weight = Number(LONG.includes(name));
     if (weight > 0 && this.#longCount >= LONG_COUNT_MAX) {
       const reason = `${LONG_COUNT_MAX} long operations are in progress`;
-      throw new Refusal('busy', `Cannot start: ${reason}. Try again when one has finished`);
+      throw new Refusal('busy', `Cannot start this operation: ${reason}. Try again later`);
     }
     this.#longCount += weight;
     try {

@@ -84,7 +84,7 @@ export function settleEpochs(
   if (bound !== null && bound <= lastEpoch + 1) return { accepted, current: lastEpoch };
   const range = bound === null ? `at least ${lastEpoch}` : `between ${lastEpoch} and ${bound}`;
   const why = found.damage ?? `"${CURRENT_EPOCH_FILE}" is missing or out of date`;
-  return `Cannot determine the current epoch (the lost value was ${range}): ${why}`;
+  return `Cannot determine the current epoch: ${why}. The epoch is known to be ${range}`;
 }
 
 /** The whole ensemble would adopt an absurd acceptedEpoch, and could then run out of epochs. */

@@ -168,7 +168,7 @@ export class Recovery {
     this.#correctEpochs();
     const { segments, snapshots } = this.#survey;
     if ([...segments, ...snapshots].some((file) => file.zxid === ZXID_MAX)) {
-      this.#fail('The zxid in a file name has an unsupported epoch of 2097152 or more');
+      this.#fail('Cannot use a data file: the zxid in its name has an epoch above 2097151');
       return;
     }
     const diverged = readDiverged(port.reader);
@@ -182,11 +182,11 @@ export class Recovery {
     if (plausible.length > 0) this.#beginLoad(plausible);
     else if (this.#firstLoggedZxid !== ZXID_NONE) this.#beginWithoutSnapshot();
     else if (snapshots.some(({ zxid }) => zxid > 0)) {
-      this.#refuse('The history is lost: all snapshots are damaged and there are no log entries');
+      this.#refuse('The local data is lost: all snapshots are damaged and there is no log entry');
     } else if (options.isEnsemble && this.#mayHaveHadHistory) {
       const { current, damage } = this.#epochs;
       const sign = damage ?? `currentEpoch is ${current}`;
-      this.#refuse(`The history is lost: there are no snapshots or log entries, but ${sign}`);
+      this.#refuse(`The local data is lost: there are no snapshots or log entries, but ${sign}`);
     } else this.#beginEmpty();
   }
 
@@ -269,7 +269,7 @@ export class Recovery {
       'info',
       mayStart
         ? 'No existing data found: starting with an empty data tree'
-        : 'No history found, and starting a new one is not allowed',
+        : 'No existing data found, and this server is not allowed to create an empty database',
     );
     this.#sink.begin();
     this.#startReplay(mayStart ? 0 : ZXID_NONE);
@@ -335,7 +335,7 @@ export class Recovery {
   }
 
   #whatIsMissing(lastZxid: number): string | null {
-    const found = `The history ends at zxid 0x${zxidToHex(lastZxid)}`;
+    const found = `The data on disk ends at zxid 0x${zxidToHex(lastZxid)}`;
     const syncedZxid = this.#slot?.syncedZxid ?? ZXID_NONE;
     if (lastZxid < syncedZxid) return `${found}, but 0x${zxidToHex(syncedZxid)} was acknowledged`;
     const committed = this.#committedZxid;

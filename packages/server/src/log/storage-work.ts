@@ -174,7 +174,7 @@ export class StorageWork {
     const { port, txnLog, log } = this.#parts;
     const survey = surveyDirectories(port.reader);
     if (!mayTruncate(survey, zxid, txnLog.lastLoggedZxid)) return false;
-    log('warn', 'Storage', `Truncating the history to zxid 0x${zxidToHex(zxid)}`);
+    log('warn', 'Storage', `Discarding all transactions after zxid 0x${zxidToHex(zxid)}`);
     this.#job?.abort();
     this.#history.closeAll();
     this.scrub.restart();

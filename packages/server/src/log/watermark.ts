@@ -169,7 +169,7 @@ export class Watermark {
     const why = whyWatermarkUnread(this.#port.reader);
     if (why === null) return null;
     this.#port.finish('log', WATERMARK_FILE, WATERMARK_ASIDE, nothing);
-    return `Setting "${WATERMARK_FILE}" aside as "${WATERMARK_ASIDE}": ${why}`;
+    return `Setting "${WATERMARK_FILE}" aside (renaming it to "${WATERMARK_ASIDE}"): ${why}`;
   }
 
   /**

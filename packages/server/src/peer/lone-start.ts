@@ -34,8 +34,8 @@ export function checkLoneStart(
   const whose = `the history of servers ${members.slice(0, -1).join(', ')} and ${members.at(-1)}`;
   if (mayGoOn || voters === null) {
     const sentence =
-      `Running standalone with ${whose}: do not restart the other servers with their old ` +
-      'data. If this is a mistake, stop this server and restore the server lines in zoo.cfg';
+      `Running standalone with ${whose}: do not restart the others with their old data. ` +
+      'If standalone mode is a mistake, stop this server and restore the server lines in zoo.cfg';
     return { isRefused: false, sentence };
   }
   const sentence =

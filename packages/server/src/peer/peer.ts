@@ -306,7 +306,7 @@ export class Peer {
     this.#server.log(
       'info',
       'Peer',
-      `Loaded the history up to 0x${disk.lastLoggedZxid.toString(16)}`,
+      `Loaded the data from disk up to zxid 0x${disk.lastLoggedZxid.toString(16)}`,
     );
     this.#syncedZxid = disk.syncedZxid;
     if (this.#isStopping) return;

@@ -102,14 +102,14 @@ function checkLimits(states: readonly MemberState[]): Pick<Evaluation, 'faults' 
   const warnings: string[] = [];
   if (sequence.ratio >= WARNING_RATIO) {
     (sequence.ratio >= SEQUENCE_FAULT_RATIO ? faults : warnings).push(
-      `A sequence counter is at ${sequence.percent} of 2147483647. At that limit, sequential ` +
-        `creates fail; the log of ${sequence.address} names the znode`,
+      `A sequence counter is at ${sequence.percent} of its limit, 2147483647. Sequential ` +
+        `creates fail at the limit. See the log of ${sequence.address} for the znode's path`,
     );
   }
   if (list.ratio >= WARNING_RATIO) {
     warnings.push(
-      `A child list takes ${list.percent} of jute.maxbuffer; the log of ${list.address} names ` +
-        'the znode',
+      `A child list takes ${list.percent} of jute.maxbuffer, the size limit for a reply. ` +
+        `See the log of ${list.address} for the path of the parent znode`,
     );
   }
   if (quota.ratio >= QUOTA_WARNING_RATIO) {

@@ -37,7 +37,7 @@ export class Locks {
     const locks: Lock[] = [];
     for (const [index, [path]] of paths.entries()) {
       if (locks.length === LOCKS_MAX || index === CANDIDATES_MAX) {
-        return { locks, notes: ['Not all locks are listed. To see another, open its znode'] };
+        return { locks, notes: ['This list is incomplete. To see any lock, open its znode'] };
       }
       if (!(await visibility.showsReported(path))) continue;
       const lock = await this.one(access, path).catch(unlessUnavailable);

@@ -24,8 +24,8 @@ const ANSWER_MS_MAX = 10 * 60_000;
 const CHECKS_AT_ONCE = 100;
 const SESSIONS_MAX = 10_000;
 const OUTDATED =
-  'Some znodes were deleted or had their ACL changed after the last recorded change. Only a ' +
-  'super user can see these znodes until the history has caught up';
+  'The recorded history is behind the ensemble: some znodes have since been deleted or have a ' +
+  'new ACL. Until the history catches up, only a super user can see those znodes';
 
 export class History {
   readonly #source: HistorySource;

@@ -63,7 +63,7 @@ export class PeerTrust {
       if (objection !== null) onChainRefused(chain);
       if (socket.destroyed) {
         if (objection !== null)
-          this.#warn(`A peer with an unacceptable certificate has disconnected: ${objection}`);
+          this.#warn(`Refused the certificate of a peer that already disconnected: ${objection}`);
         return;
       }
       socket.off('error', onError);

@@ -98,7 +98,7 @@ async function loadWithLog(
     if (doubt !== null) throw new Error(`Cannot load that time or zxid from "${place}": ${doubt}`);
   } else if (newest !== undefined && newest.zxid > zxid && counterOf(newest.zxid) > 0) {
     const reason = `"${newest.name}" is damaged, and the log reaches only ${hex(zxid)}`;
-    throw new Error(`Cannot use "${place}": ${reason}. To load that much, add --at ${hex(zxid)}`);
+    throw new Error(`Cannot use "${place}": ${reason}. To stop there, add --at ${hex(zxid)}`);
   } else if (withReader(directories, readWatermark) === null) {
     notes.push(`Not checked: whether the log in "${place}" is complete (no zabra.watermark file)`);
   }

@@ -31,8 +31,8 @@ export function RestoreDialog(props: RestoreProps) {
   const who = deleter === 'all' ? 'any session' : 'the same session';
   const what =
     deleter === ''
-      ? `The znode and its descendants get the data and ACLs that they had before ${beforeZxid}.`
-      : `The znode comes back, with the descendants that ${who} deleted just before it.`;
+      ? `Restores the data and ACLs that the znode and its descendants had before ${beforeZxid}.`
+      : `Recreates the znode, and the descendants that ${who} deleted just before it.`;
   return (
     <CopyDialog
       key={deleter}

@@ -349,7 +349,7 @@ export class Campaign implements ElectionHost, MeshHost {
       this.log(
         'info',
         'QuorumPeer',
-        `Server ${stranger} has data, and no client has written to this server`,
+        `Deferring to server ${stranger}, which has data: no client has written to this server`,
       );
     }
     const lastZxid = disk.damage?.zxidMax ?? disk.lastLoggedZxid;

@@ -66,7 +66,7 @@ export class RoleReconfig implements ReconfigHost {
 
   onCommitted(zxid: number, leaderSid: number): string | null {
     if (!this.#reconfiguration.isEnabled) {
-      const message = 'Ignored, because reconfigEnabled is false';
+      const message = 'not applied, because reconfigEnabled is false on this server';
       this.#server.log('error', 'QuorumPeer', `Configuration 0x${zxidToHex(zxid)}: ${message}`);
       return null;
     }

@@ -211,7 +211,7 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
 
   /** Ends the term after a reconfiguration, once the learners have left for the new leader. */
   retire(reason: string): void {
-    this.#host.log('info', 'Leader', `Giving up epoch ${this.epoch}: ${reason}`);
+    this.#host.log('info', 'Leader', `Giving up leadership of epoch ${this.epoch}: ${reason}`);
     this.#clock.retire(reason);
     this.#host.onRetiring();
   }
