@@ -59,7 +59,7 @@ export class KerberosClient {
       return reason;
     }
     return (
-      `${reason}. Check the server's log: its principal should be "${this.#target}". ` +
+      `${reason}. Check in the server's log that its principal is "${this.#target}". ` +
       `If it uses another principal, set ${SERVER_SETTINGS}`
     );
   }
