@@ -1,6 +1,6 @@
 /**
- * MemorySaver: keeps a server within its memory limit (ADR 33). It scales the buffers to the limit,
- * compacts the tree when deletions have fragmented its memory, and sheds watches as a last resort.
+ * MemorySaver: keeps a server within its memory limit (ADR 33). It sizes buffers in proportion to
+ * the limit, compacts the tree after many deletions, and sheds watches as a last resort.
  */
 
 import type { Compaction } from '../tree/compaction.ts';

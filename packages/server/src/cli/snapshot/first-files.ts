@@ -69,7 +69,7 @@ function emptyDirectories(to: string): DataDirectories {
   for (const directory of [directories.log, directories.snap]) makeDurably(directory);
   if (!hasHistory(directories)) return directories;
   const places = [...new Set([directories.snap, directories.log])].join('" and "');
-  const remedy = `Stop its server and move "${places}" away, or restore to running servers`;
+  const remedy = `Stop the server that uses it, and move "${places}" elsewhere`;
   throw new Error(`Cannot restore into "${to}": it has data. ${remedy}`);
 }
 

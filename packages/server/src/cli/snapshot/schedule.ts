@@ -62,7 +62,7 @@ export async function record(
     await new Schedule({ servers, directory, flags, writer }, over.signal).run();
     if (failure !== null) throw new Error(failure);
   } catch (error) {
-    throw new Error(`Cannot record into "${directory}": ${(error as Error).message}`, {
+    throw new Error(`Cannot save backups in "${directory}": ${(error as Error).message}`, {
       cause: error,
     });
   } finally {

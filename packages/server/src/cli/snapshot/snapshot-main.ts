@@ -86,7 +86,7 @@ function addSave(program: Command): void {
     .option('--config <path>', "The members' zoo.cfg; needed for quorum TLS or SASL", '')
     .option(
       '--id <id>',
-      'Server ID of the observer that fetches the data for the backup (default: random)',
+      'Server ID with which this command joins the ensemble as an observer (default: random)',
       parseCount,
     )
     .option('--timeout <duration>', 'Exit after this long without progress', positive, 600)

@@ -12,8 +12,8 @@ export function withCounters(command: Command): Command {
     .option('--no-counters', 'Do not copy the counters that number sequential znodes')
     .option(
       '--counter-limit <count>',
-      'Maximum number of increments for copying one sequence counter to the target. A counter ' +
-        'that needs more is skipped and reported as an error',
+      'A sequence counter is copied by incrementing it at the target. Skip the counter and ' +
+        'report an error if that takes more than this many increments',
       parseCount,
       COUNTER_LIMIT_DEFAULT,
     );

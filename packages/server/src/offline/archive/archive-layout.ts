@@ -48,14 +48,14 @@ export async function prepareDirectory(
   if (fs.existsSync(path.join(directory, MARK_FILE))) {
     const reason =
       'it contains a backup whose manifest is missing. Put it back, or use another directory';
-    throw new Error(`Cannot record into "${directory}": ${reason}`);
+    throw new Error(`Cannot save backups in "${directory}": ${reason}`);
   }
   const servers =
     /^(?:myid|version-2|conf|zoo\.cfg|manifest\.json|zabra\.lock|currentEpoch|log\..+)$/;
   const found = fs.readdirSync(directory).find((name) => servers.test(name));
   if (found !== undefined && !isRecorders(directory)) {
     const reason = `"${found}" is not part of a scheduled backup. Specify an empty directory`;
-    throw new Error(`Cannot record into "${directory}": ${reason}`);
+    throw new Error(`Cannot save backups in "${directory}": ${reason}`);
   }
   if (fs.existsSync(workOf(directory)) && !fs.existsSync(archive))
     await keepEarlier(directory, say);

@@ -4,8 +4,8 @@
  * higher version if it once ran with reconfiguration enabled, for example before a rollback to
  * Bitnami's Helm chart.
  *
- * The learner therefore reports version 0 if the configuration in the leader's last vote has
- * version 0 and is equivalent to its own: the same members, roles, groups and weights.
+ * The learner therefore compares its configuration with the one in the leader's last vote. It
+ * reports version 0 if the leader's has version 0 and the same members, roles, groups and weights.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';

@@ -221,7 +221,7 @@ const MEASURED: readonly MetricSpec[] = [
   ),
   gauge(
     'non_mtls_local_conn_count',
-    'Session requests without a client certificate that came from this machine',
+    'Session requests from this machine that had no client certificate',
     (v) => v.stats.plainLocalCount,
   ),
   gauge(
