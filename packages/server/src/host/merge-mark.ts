@@ -1,8 +1,8 @@
 /**
- * Manages the marker file `zabra.merging`. The command `zabra recover --merge`, which rebuilds
- * damaged data, creates this file if it cannot recover all transactions, and removes the file when
- * it finishes. If the command is interrupted, the file remains and prevents the server from
- * starting.
+ * Manages the marker file `zabra.merging`. `zabra recover --merge` rebuilds damaged data. If it
+ * finds that some transactions are lost, it creates this file before it writes the rebuilt data,
+ * and removes the file afterwards. If the command is interrupted, the file remains and prevents the
+ * server from starting.
  *
  * Starting the server after an interrupted merge could destroy data. The merge first writes a
  * snapshot, and then gives the data a new identifier (the history ID). When the other members see a

@@ -12,8 +12,8 @@ export function withCounters(command: Command): Command {
     .option('--no-counters', 'Do not copy the counters that number sequential znodes')
     .option(
       '--counter-limit <count>',
-      'A sequence counter is copied by incrementing it at the target. Skip the counter and ' +
-        'report an error if that takes more than this many increments',
+      'Maximum difference between the sequence counters of a source znode and its copy. A ' +
+        'counter with a larger difference is not copied, and is reported as an error',
       parseCount,
       COUNTER_LIMIT_DEFAULT,
     );
