@@ -3,8 +3,8 @@
  * snapshot in a new epoch, so the snapshot's zxid is higher than every earlier zxid. This has two
  * effects:
  * - An old log file cannot undo the restore, because its transactions have lower zxids.
- * - No client has seen a higher zxid, so the server does not have to refuse clients for that
- *   reason.
+ * - A server refuses clients that have seen a higher zxid than its own. After the restore, no
+ *   client has seen one.
  */
 
 import fs from 'node:fs';

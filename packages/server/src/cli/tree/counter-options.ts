@@ -12,8 +12,8 @@ export function withCounters(command: Command): Command {
     .option('--no-counters', 'Do not copy the counters that number sequential znodes')
     .option(
       '--counter-limit <count>',
-      'Maximum difference between the sequence counters of a source znode and its copy. A ' +
-        'counter with a larger difference is not copied, and is reported as an error',
+      "Maximum amount by which to advance a target znode's sequence counter to match the source. " +
+        'If more is needed, the counter is left unchanged and an error is reported',
       parseCount,
       COUNTER_LIMIT_DEFAULT,
     );

@@ -1,7 +1,7 @@
 /**
- * Exports an earlier state of a subtree while the transaction log is replayed, so that the web
- * console can restore it. The export contains either the subtree as it was before a given
- * transaction, or the znodes that a recursive deletion removed.
+ * Replays the transaction log to rebuild an earlier state of a subtree, and exports that state so
+ * that the web console can restore it. The export contains either the subtree as it was before a
+ * given transaction, or the znodes that a recursive deletion removed.
  */
 
 import { hex } from '../../offline/archive/manifest.ts';
