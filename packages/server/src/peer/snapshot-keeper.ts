@@ -78,7 +78,7 @@ export class SnapshotKeeper {
     if (!isFirst && !this.#mayWrite()) return;
     if (this.#isWantedForRoom) this.#roomZxid = -1;
     const { headroom, state } = this.#server;
-    headroom.disk.onSnapshot(state.database.snapshotBytes);
+    headroom.onSnapshot(state.database.snapshotBytes);
     this.#server.startSnapshot();
     headroom.measure();
   }

@@ -84,6 +84,21 @@ describe('followers that are low on memory or disk', () => {
     assert.equal(rewrite(), ErrorCode.OPERATIONTIMEOUT);
   });
 
+  it('can each block small rewrites too, if the leader is low and nothing is purged', () => {
+    const drill = new RoomDrill();
+    const [leader, [first = 0]] = [drill.leader(), drill.followers];
+    drill.ask(createRequest('/small', 'x'), leader);
+    const rewrite = () => drill.ask(setRequest('/small', 'y'), leader)?.code;
+    drill.setFree(first, 100);
+    assert.equal(rewrite(), ErrorCode.OK);
+    drill.setFree(leader, 600);
+    assert.equal(rewrite(), ErrorCode.OPERATIONTIMEOUT);
+    assert.ok(!drill.takesGrowth(leader));
+    drill.server(first).kill();
+    drill.run(1000);
+    assert.ok(drill.takesGrowth(leader));
+  });
+
   it('delay large rewrites for a minute at most, until the last of them has purged', () => {
     const drill = new RoomDrill(PURGING);
     const [leader, [first = 0, second = 0]] = [drill.leader(), drill.followers];

@@ -3,9 +3,9 @@
  * leader uses these reports to refuse writes that the followers could not store. A follower sends a
  * new report in two cases:
  *
- * - There is a change in which kinds of writes it can store.
- * - Its free capacity differs significantly from what the leader would estimate from the last
- * report.
+ * - The follower becomes able or unable to store some kind of write.
+ * - The follower's free capacity differs significantly from the leader's estimate. That estimate is
+ *   the last reported capacity minus the writes since that report.
  */
 
 import type { Headroom } from './headroom.ts';

@@ -4,8 +4,8 @@
  * capacity), and the leader decides for the ensemble.
  *
  * A member measures its headroom at regular intervals. Between measurements, it estimates how many
- * bytes new transactions have added (their cost). If they have used up a significant part of the
- * headroom, the member measures again early.
+ * bytes the new transactions have added. If this estimate (the cost) reaches a significant part of
+ * the headroom, the member takes the next measurement early.
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';
@@ -20,6 +20,7 @@ import type { PeerConfig } from '../api/peer-config.ts';
 import { DiskHeadroom } from './disk-headroom.ts';
 import { FailingWrites } from './failing-writes.ts';
 import { MemoryHeadroom } from './memory-headroom.ts';
+import { RefusalPasses } from './refusal-passes.ts';
 import { type HeadroomLog, Level, mibText } from './resource-headroom.ts';
 import { costOf } from './txn-cost.ts';
 
@@ -39,7 +40,6 @@ const SHED_WATCHES_PART = 1 / 16;
 const PURGE_WAIT_MS = 60_000;
 /** Of the disk's reserve: what large writes that fail may use. */
 const FAILED_PART = 1 / 8;
-const PASS_MS = 1000;
 const REFUSAL_LOG_MS = 60_000;
 
 type HeadroomConfig = Pick<
@@ -77,7 +77,8 @@ export class Headroom {
   #watchLogAtMs = 0;
   #listLogAtMs = 0;
   readonly #hasAutopurge: boolean;
-  #passAtMs = 0;
+  readonly #passes = new RefusalPasses();
+  #measuredSnapshotBytes = 0;
   #growthRefusedMs = Number.NEGATIVE_INFINITY;
   /** What replacing the log with a snapshot would free at least; unknown at first. */
   #replaceableBytes = Number.POSITIVE_INFINITY;
@@ -134,6 +135,11 @@ export class Headroom {
     return this.#hasAutopurge && this.#nowMs < this.#growthRefusedMs + PURGE_WAIT_MS;
   }
 
+  /** Whether this disk is filling up for good, and so presumably are those of the other members. */
+  get isDiskRunningOut(): boolean {
+    return !this.#hasAutopurge && this.disk.level !== Level.AMPLE;
+  }
+
   get memoryLevel(): number {
     return Math.max(this.memory.level, this.#isOverBudget ? Level.LOW : Level.AMPLE);
   }
@@ -147,6 +153,9 @@ export class Headroom {
   measure(): void {
     const { dataBytes, snapshotBytes, watches, tree } = this.#database;
     this.disk.measure(snapshotBytes, this.#database.deletionBytes);
+    if (this.refusals === 0 || snapshotBytes < this.#measuredSnapshotBytes)
+      this.#passes.onProgress();
+    this.#measuredSnapshotBytes = snapshotBytes;
     // Only a znode that can be listed can be emptied.
     const listBytes = this.memory.roomFor(tree.nodes.large.longestListBytes);
     const closingBytes = this.memory.roomFor(closingBytesOf(this.#database));
@@ -171,6 +180,12 @@ export class Headroom {
     this.disk.loggedBytes += bytes;
     this.#replaceableBytes += bytes;
     this.#inFlightBytes = Math.max(0, this.#inFlightBytes - bytes);
+  }
+
+  /** A snapshot of that size begins. */
+  onSnapshot(bytes: number): void {
+    this.disk.onSnapshot(bytes);
+    this.#passes.onProgress();
   }
 
   onLogReplaced(): void {
@@ -198,8 +213,8 @@ export class Headroom {
   }
 
   /**
-   * For a client's own server. With autopurge, one refused write a second goes to the leader and
-   * is logged: only a new zxid allows the snapshot that lets a purge free the disk.
+   * For a client's own server. With autopurge, a few refused writes go to the leader, and are
+   * logged.
    */
   refusesEarly(request: OpRequest, connection: object): boolean {
     if (this.#isFutile(request, connection)) {
@@ -207,9 +222,8 @@ export class Headroom {
       return true;
     }
     if (!this.#isRefused(request)) return false;
-    const isPassed = this.#hasAutopurge && this.#nowMs >= this.#passAtMs;
-    if (isPassed) this.#passAtMs = this.#nowMs + PASS_MS;
-    else this.refusedWriteCount++;
+    const isPassed = this.#hasAutopurge && this.#passes.take(this.#nowMs);
+    if (!isPassed) this.refusedWriteCount++;
     return !isPassed;
   }
 

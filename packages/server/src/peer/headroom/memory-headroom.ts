@@ -1,8 +1,8 @@
 /**
- * Computes how much more data and how many more watches this server can hold in memory (ADR 33).
- * Data and watches are counted against a capacity. The capacity is the memory limit minus the
- * memory needed for the runtime, buffers and snapshots. This accounting does not cover all memory
- * in use, so the server also checks the resident size of its process.
+ * Computes how much memory this server has left for znodes and watches (ADR 33). It starts from the
+ * memory limit, and subtracts a reserve for the runtime, buffers and snapshots. It then subtracts
+ * the size of the current znodes and watches. This calculation does not cover all memory in use, so
+ * the server also checks the resident size of its process.
  */
 
 import { Demand } from '../../ops/demand.ts';

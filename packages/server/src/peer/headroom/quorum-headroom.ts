@@ -10,6 +10,9 @@ import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';
 import { hasQuorumOfAll, type QuorumVerifier } from '../../zab/quorum-verifier.ts';
 import type { Headroom } from './headroom.ts';
 
+/** Writes that only enlarge the log. A single member never blocks deletes or the reserve. */
+const LOG_DEMANDS = Demand.BULKY | Demand.NEUTRAL;
+
 export interface Electorate {
   readonly sid: number;
   readonly verifiers: readonly QuorumVerifier[];
@@ -56,10 +59,12 @@ export class QuorumHeadroom {
       }
       costMax = Math.min(costMax, this.#quorumCostMax(followers));
     }
-    // On equal disks, the member that took the last snapshot is the first that rewrites would fill.
-    // Members also finish their purges at different times.
-    if ((refusals & Demand.GROWING) !== 0 || own.mayAwaitPurge) {
-      for (const { headroom } of followers) refusals |= headroom.refusals & Demand.BULKY;
+    // Equal disks differ by the snapshots and purges that their members have made so far.
+    const isScarce = (refusals & Demand.GROWING) !== 0 || own.mayAwaitPurge;
+    for (const { headroom } of followers) {
+      const isLogShort = (headroom.refusals & LOG_DEMANDS) !== 0;
+      if (isLogShort && own.isDiskRunningOut) refusals |= Demand.GROWING;
+      if (isScarce || own.isDiskRunningOut) refusals |= headroom.refusals & LOG_DEMANDS;
     }
     const short = followers.filter(({ headroom }) => headroom.refusals !== 0).map(({ sid }) => sid);
     if (own.ownRefusals !== 0) short.push(this.#electorate.sid);
