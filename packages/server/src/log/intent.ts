@@ -18,9 +18,9 @@
  *     int  repairNumber    if above 0, an installation renames the old files and puts this number
  *                          in their names (since version 3)
  *
- * The two lists name the data files that existed when the intent was written (ADR 8). If the server
- * finds any other log file or snapshot, then other software, such as Apache ZooKeeper, has used the
- * directory since. The server then ignores the intent.
+ * The two lists in the record name the data files that existed when the intent was written (ADR 8).
+ * A log file or snapshot that is not listed shows that other software, such as Apache ZooKeeper,
+ * has used the directory after the crash. In that case, the server ignores the intent.
  */
 
 import { type JuteReader, type JuteWriter, ZXID_NONE } from '@zabra/protocol';

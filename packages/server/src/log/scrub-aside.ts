@@ -1,9 +1,10 @@
 /**
- * Selects the files to take out of use, by renaming them, after the background file check (`scrub`)
- * has found damage. A damaged log file is renamed together with all older log files and the
- * snapshots that need them. Renaming only the damaged file would leave a gap in the log. If the
- * operator later switched back to Apache ZooKeeper, Apache would silently skip the missing
- * transactions.
+ * Decides which data files to take out of use after the background file check (`scrub`) has found
+ * damage. The server takes a file out of use by renaming it.
+ *
+ * If a log file is damaged, all older log files are renamed too, as are the snapshots that depend
+ * on them. Renaming only the damaged file would leave a gap in the log. If the operator later
+ * switched back to Apache ZooKeeper, Apache would silently skip the missing transactions.
  */
 
 import { ZXID_NONE } from '@zabra/protocol';

@@ -1,12 +1,12 @@
 /**
- * Truncation: removes all transactions after a given zxid from the disk, when the leader sends
- * TRUNC. Snapshots that contain those transactions are removed too (quorum-protocol.md 22, scenario
- * S2).
+ * Truncation: handles a TRUNC packet from the leader by removing all transactions after a given
+ * zxid from the disk. It also removes the snapshots that contain those transactions, so that a
+ * restart cannot bring the transactions back (quorum-protocol.md 22, scenario S2).
  *
  * Before it changes any file, this class checks that the server can recover from the files that
  * will remain. That requires an older snapshot with valid checksums, followed by a log without
- * gaps. If the check passes, the truncation is recorded in the file `zabra.intent`, so that it can
- * be completed after a crash, and is then executed.
+ * gaps. If the check passes, this class records the planned truncation in the file `zabra.intent`,
+ * and then changes the files. That record lets the server complete the truncation after a crash.
  */
 
 import { counterOf, ZXID_NONE } from '@zabra/protocol';

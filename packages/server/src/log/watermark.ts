@@ -35,10 +35,10 @@
  * - One log file ends before the zxid of the newest snapshot.
  * - The next log file begins a new epoch.
  *
- * The watermark is written after the log entries, through the same disk queue, and is usually not
- * synced. Under load, it is written every few log syncs. It is also written when the log becomes
- * idle, subject to a minimum interval. An update never overwrites the slot that is known to be on
- * stable storage. A torn write therefore loses only the latest update.
+ * The watermark file is written after the log entries, through the same disk queue, and is usually
+ * not synced. Under load, the file is updated once every few log syncs. It is also updated when the
+ * log becomes idle, subject to a minimum interval between updates. An update never overwrites the
+ * slot that is known to be on stable storage. A torn write therefore loses only the latest update.
  */
 
 import { EMPTY_BYTES, type JuteReader, ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

@@ -1,8 +1,9 @@
 /**
  * BulkWork: estimates how long a large operation, such as deleting many znodes, will block the
  * server. Such an operation is atomic, so the server cannot respond to anything until the operation
- * finishes. The server uses the estimate to warn the other members of the pause (ADR 34). The unit
- * is the time to delete one znode (a few microseconds). No estimate is made for ordinary requests.
+ * finishes. The server uses the estimate to warn the other members of the pause (ADR 34). Estimates
+ * are expressed as multiples of the time to delete one znode (a few microseconds). Requests of
+ * ordinary size are not counted.
  */
 
 /** The amount of work that makes a turn long: some tens of milliseconds on an idle CPU. */

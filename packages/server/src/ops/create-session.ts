@@ -1,7 +1,8 @@
 /**
- * createSession (-10): registers a session with the whole ensemble. Servers issue it internally
- * when a client connects; a client that sends this opcode is rejected (client-protocol.md trap 30).
- * The new session's id is in the request and in the transaction header.
+ * createSession (-10): registers a session with the whole ensemble. Servers issue this operation
+ * internally when a client connects. If a client sends it, the request is rejected
+ * (client-protocol.md 21, item 30). The new session's id is in the request and in the transaction
+ * header.
  *
  *   request  timeout
  *   txn      timeout

@@ -1,7 +1,7 @@
 /**
  * delete (2) and deleteContainer (20): delete a znode. The leader uses deleteContainer to remove
- * unused containers and TTL znodes. Clients may not send deleteContainer (client-protocol.md 8.2,
- * 8.6 and trap 29).
+ * unused containers and TTL znodes. Clients may not send deleteContainer (client-protocol.md 8.2
+ * and 8.6, and item 29 in section 21).
  *
  *   request  path, version        for delete
  *            path                 for deleteContainer

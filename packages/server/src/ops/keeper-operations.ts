@@ -1,7 +1,7 @@
 /**
  * Lists the operations that ClickHouse Keeper adds to the ZooKeeper protocol. The read operations
- * are available only if the Keeper extensions are enabled. The write operations are available even
- * if the extensions are disabled, because another member may forward such a write to this server.
+ * are available only if the Keeper extensions are enabled. The write operations are always
+ * available, because a leader must handle the writes that other members forward to it.
  */
 
 import { checkNotExists, checkNotExistsAlone } from './check-not-exists.ts';

@@ -1,8 +1,8 @@
 /**
- * Contains the code shared by ClickHouse Keeper's write operations. In the transaction log, these
- * operations use Apache ZooKeeper's transaction types. Apache servers can therefore read the log
- * and follow a Zabra leader. An operation that changes nothing is logged as a multi that contains a
- * `check`. That transaction has no effect when it is applied.
+ * Contains the code shared by ClickHouse Keeper's write operations. These operations are logged
+ * with Apache ZooKeeper's transaction types, so that Apache servers can read the log and follow a
+ * Zabra leader. If an operation changes nothing, it is logged as a multi that contains a `check`,
+ * because applying such a transaction has no effect.
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * Checks that a request body consists of a path and one integer, usually a version. Several writes
- * have this format. A malformed write is rejected before it gets a zxid.
+ * Checks that a request body consists of a path and one integer, usually a version. Several write
+ * operations use this check to reject a malformed request before it gets a zxid.
  */
 
 import type { JuteReader } from '@zabra/protocol';

@@ -1,6 +1,7 @@
 /**
- * Defines the metadata of `auth`, `sasl`, `ping` and `sync`. The `peer` module handles these
- * operations itself, because they concern the connection or timing and do not access the tree.
+ * Lists the opcodes and possible errors of `auth`, `sasl`, `ping` and `sync`. The `peer` module
+ * implements these operations itself, because they concern the connection or timing rather than the
+ * tree.
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';

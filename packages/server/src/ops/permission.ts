@@ -1,7 +1,10 @@
 /**
- * Checks permissions (client-protocol.md 13.4). The check passes if an ACL entry grants one of the
- * required bits to anyone or to an identity of the connection. A missing ACL grants everything, and
- * so does an identity of scheme `super`.
+ * Checks whether a connection has a permission on a znode (client-protocol.md 13.4). The check
+ * passes in any of these cases:
+ * - An ACL entry grants one of the required permissions to `world:anyone` or to one of the
+ *   connection's identities.
+ * - The znode has no ACL.
+ * - The connection has an identity of scheme `super`.
  */
 
 import type { Acl, Id } from '@zabra/protocol';

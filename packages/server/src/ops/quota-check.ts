@@ -1,7 +1,7 @@
 /**
- * Checks whether a write exceeds its quota (client-protocol.md 14). The usage includes all writes
- * prepared before this one, whereas Apache ZooKeeper counts only committed writes. The limits are
- * read from the committed tree.
+ * Checks whether a write would exceed a quota (client-protocol.md 14). Zabra counts all earlier
+ * writes towards the quota, including those that are not committed yet. Apache ZooKeeper counts
+ * only committed writes. The quota's limits are read from the committed tree.
  */
 
 import { ErrorCode } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * Lists the operations that only read the tree or the connection, except multiRead, which is
- * composed of these operations.
+ * Lists the operations that only read the tree or the state of the connection. The list omits
+ * multiRead, which is built from the listed operations.
  */
 
 import { exists } from './exists.ts';

@@ -1,7 +1,7 @@
 /**
- * setACL (7): replaces a znode's ACL (client-protocol.md 8.4). The version is the ACL version
- * (`aversion` in the Stat). No other Stat field changes, and no watch fires (client-protocol.md
- * trap 35).
+ * setACL (7): replaces a znode's ACL (client-protocol.md 8.4). The version in the request is the
+ * expected ACL version (`aversion` in the Stat). The operation changes no other Stat field, and
+ * fires no watch (client-protocol.md 21, item 35).
  *
  *   request  path, acl, version
  *   txn      path, acl, version       holds the expanded ACL and the new ACL version

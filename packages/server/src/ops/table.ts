@@ -1,6 +1,6 @@
 /**
- * Maps opcodes to the operations that implement them. It has no entries for error transactions or
- * for the requests that the `peer` module handles itself (`auth`, `sasl`, `ping` and `sync`).
+ * Maps each opcode to its implementation. The table has no entries for error transactions or for
+ * the requests that the `peer` module handles itself (`auth`, `sasl`, `ping` and `sync`).
  *
  * ClickHouse Keeper's write operations are always in the table, because a leader must handle them
  * when another member forwards them. The setting for Keeper's extensions only determines whether

@@ -1,16 +1,17 @@
 /**
  * Delivers watch events in small batches, because notifying all watchers of a popular znode at once
- * would block the server. Tree changes are queued. In each event loop turn a few connections
- * receive all their pending events. The delay does not change the order that clients see. A
- * connection always gets its pending events (`catchUp`) before it gets a reply, and before its
- * watches or identities change.
+ * would block the server. Changes to the tree are queued, and each event loop iteration delivers
+ * the pending events of a few connections.
+ *
+ * Clients still see events and replies in the correct order, because the server delivers a
+ * connection's pending events (`catchUp`) before it sends a reply. The server also delivers them
+ * before it changes the connection's watches or identities.
  *
  * The queued changes are numbered, and each connection has its own position in the queue. The
  * watches that a change triggers are looked up only on delivery.
  *
- * Invariant: while changes are queued for a connection, only their delivery modifies the
- * connection's watches. A queued change may refer to entries of the watch table, and this invariant
- * keeps those references valid.
+ * Invariant: while changes are queued for a connection, its watches are modified only by the
+ * delivery of those changes. This keeps references from the queue to the watch table valid.
  */
 
 import type { Acl } from '@zabra/protocol';

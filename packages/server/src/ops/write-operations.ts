@@ -1,6 +1,6 @@
 /**
- * Lists the operations that become transactions, except multi, which is composed of these
- * operations.
+ * Lists the operations that become transactions. The list omits multi, which is built from the
+ * listed operations.
  */
 
 import { check } from './check.ts';

@@ -1,6 +1,7 @@
 /**
  * MemorySaver: keeps a server within its memory limit (ADR 33). It sizes buffers in proportion to
- * the limit, compacts the tree after many deletions, and sheds watches as a last resort.
+ * the limit, compacts the tree after many deletions, and as a last resort disconnects clients to
+ * free their watches.
  */
 
 import type { Compaction } from '../tree/compaction.ts';

@@ -1,8 +1,8 @@
 /**
  * DataTree: holds the replicated tree of znodes and applies committed transactions to it
  * (client-protocol.md 7.4, storage-and-config.md 9; ZooKeeper's `DataTree`). It returns protocol
- * error codes, but does not validate requests. Versions, permissions and the absence of children
- * were checked when the transaction was prepared.
+ * error codes, but does not validate requests. Checks such as those for versions and permissions
+ * happen earlier, when a request is turned into a transaction.
  *
  * Recovery replays the log over a snapshot, and the snapshot may already contain some of the
  * replayed changes. Every method therefore tolerates a change that has already been applied.

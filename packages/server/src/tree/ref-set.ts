@@ -1,11 +1,13 @@
 /**
  * RefSet: stores a set of znode addresses (refs, which are positive uint32 values) in one typed
  * array. It is a hash table with linear probing and backward-shift deletion. The tree keeps many
- * sets of znodes, one per owner, and some are large. With typed arrays, the garbage collector does
- * not have to scan their members. Iteration follows slot order and is deterministic.
+ * such sets, for example one for the ephemeral znodes of each session, and some are large. Typed
+ * arrays save the garbage collector from scanning the elements. Iteration follows slot order and is
+ * deterministic.
  *
- * Invariant: at least a quarter of the slots are empty (0), and no slot between the slot that a
- * member hashes to and the member's actual slot is empty.
+ * Invariants:
+ * - At least a quarter of the slots are empty (0).
+ * - There is no empty slot between the slot that an element hashes to and the slot that holds it.
  */
 
 const SLOTS_MIN = 4;

@@ -1,9 +1,9 @@
 /**
  * Slabs: an allocator for many small records outside the JavaScript heap, so that the garbage
- * collector never scans znodes. Block sizes are multiples of a 16-byte unit. Up to 16 units, every
- * multiple is a block size. Above that, there are four block sizes per doubling. A slab is a buffer
- * of up to 256 KiB that holds blocks of one size. Empty slabs are released, so that their memory
- * can be reused for anything else (ADR 33).
+ * collector never scans znodes. Each record occupies a block whose size is a multiple of 16 bytes.
+ * Up to 256 bytes, block sizes grow in steps of 16 bytes. Above that, they grow in four steps from
+ * one power of two to the next. A slab is a buffer of up to 256 KiB that holds blocks of one size.
+ * Empty slabs are released, so that their memory can be reused for anything else (ADR 33).
  *
  * A ref is a 32-bit number that identifies a block: `slab * 2^14 + offset / 16`. The ref 0 means no
  * block. Refs can address 64 GiB. The contents of blocks are opaque to this file.

@@ -1,7 +1,7 @@
 /**
- * Converts between the Stat in a znode record and its two external forms: the form that clients see
- * and the form that snapshots store. The forms differ in cversion, in ephemeralOwner and in which
- * fields they have (storage-and-config.md 6.1). All other bytes are copied.
+ * Converts a znode's Stat between its in-memory form and the forms that are used in client replies
+ * and in snapshots (storage-and-config.md 6.1). The forms do not all have the same fields, and they
+ * encode cversion and ephemeralOwner differently. The other fields are copied unchanged.
  */
 
 import { type JuteWriter, STAT_BYTES, STAT_PERSISTED_BYTES } from '@zabra/protocol';

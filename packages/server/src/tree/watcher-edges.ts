@@ -5,10 +5,10 @@
  * table uses open addressing with linear probing and backward-shift deletion, and grows by 25% at a
  * time.
  *
- * Each table has its own hash salt, which prevents quadratic insertion time. When a watcher is
- * removed, its paths are freed in the slot order of its table, and a new watcher may reuse them in
- * that order. If both tables used the same hash, the new entries would form one long cluster.
- * Rust's hash maps once had this problem.
+ * To prevent quadratic insertion time, each table has its own hash salt. When a watcher is removed,
+ * its path records are freed in the slot order of its table. A new watcher may then reuse those
+ * records in the same order. Without different salts, the new watcher's entries would land in
+ * adjacent slots and form one long cluster. Rust's hash maps once had this problem.
  *
  * Invariants: an edge's path determines its home slot, where probing starts. No slot between the
  * home slot and the edge's actual slot is empty (0). At least a quarter of the slots are empty.

@@ -1,8 +1,8 @@
 /**
  * Measures how long this server pauses because of event loop delays and slow log syncs. Failure
  * detection uses these measurements to extend its timeouts, so that a slow server is not declared
- * dead. For each 100 ms interval, the longest pause is recorded as a sample. An average would hide
- * rare pauses. The samples cover the last two to three minutes.
+ * dead. Each sample is the longest pause in a 100 ms interval, because an average would hide rare
+ * pauses. The samples cover the last two to three minutes.
  */
 
 /** The longest interval between turns that does not count as lag, in ms. */

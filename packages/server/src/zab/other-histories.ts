@@ -4,9 +4,9 @@
  * tracks those reports.
  *
  * New servers and servers that lost their disks can form a majority. They must not start an empty
- * ensemble if they know that another member has data. If they find this out only after they have
- * started, they discard the empty ensemble and copy that member's data, provided that no client has
- * written to the new ensemble yet.
+ * ensemble if they know that another member has data. They may also learn of that data only after
+ * they have started. In that case, if no client has written to the new ensemble yet, they discard
+ * their empty tree and copy the other member's data.
  */
 
 import { epochOf, ServerState, SID_NONE, ZXID_NONE } from '@zabra/protocol';

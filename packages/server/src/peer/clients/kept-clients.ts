@@ -3,13 +3,14 @@
  * contrast, closes them.
  *
  * The server reads nothing from its clients until the new leader is established. It then resubmits
- * the requests that did not become transactions under the old leader. If a client may have
- * reconnected to another server in the meantime, this server closes the client's old connection.
- * The new leader could not detect that the old connection is stale.
+ * the requests that did not become transactions under the old leader. However, if a client may have
+ * moved to another server in the meantime, this server closes that client's connection, because the
+ * new leader could not tell that the connection is stale.
  *
  * If the old leader failed, this server may have to apply transactions that were never committed.
- * The new leader may discard them, so the server holds back their replies and watch events until
- * the new leader has committed them. A planned leadership transfer leaves no such transactions.
+ * The new leader may discard these transactions. The server therefore holds back the resulting
+ * replies and watch events until the new leader has committed the transactions. A planned
+ * leadership transfer leaves no such transactions.
  *
  * - `begin` pauses the connections. If a transfer is cancelled, `goOn` resumes them.
  * - `keep` and `keepThroughElection` leave the connections open and paused when this server stops

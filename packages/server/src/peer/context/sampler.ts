@@ -3,9 +3,10 @@
  * event. Each sample has a weight, and the sum of the weights is an unbiased estimate of the number
  * of events. The number of samples grows only logarithmically with the length of the stream.
  *
- * The stream is divided into blocks, and one sample is taken at a random position in each block. An
- * event occupies as many positions as its size (`units`), so large events are sampled more often.
- * Random positions prevent a bias when the workload is periodic.
+ * Each event occupies a number of consecutive positions in the stream, equal to its size (`units`).
+ * The positions are grouped into blocks. In each block, the sampler picks one position and samples
+ * the event at that position, so large events are sampled more often. The position is random, to
+ * prevent a bias when the workload is periodic.
  *
  * The first blocks have size 1, so the first events are all sampled. The block size doubles after
  * every SAMPLES_PER_SIZE samples.

@@ -4,11 +4,11 @@
  * Members that never received that configuration would ignore the candidate forever. Votes
  * therefore carry the uncommitted (pending) configuration:
  *
- * - A member that has the pending configuration in its log attaches it to its votes, provided that
- * the member can reach a quorum of that configuration.
- * - A receiver whose log is older than the sender's uses the attached configuration temporarily
- * ("borrows" it) for this election. It stops doing so when the votes of other members no longer
- * carry that configuration.
+ * - A member attaches the pending configuration to its votes if that configuration is in its log
+ * and it can reach a quorum of that configuration's voters.
+ * - If the receiver's log is older than the sender's, the receiver "borrows" the attached
+ * configuration: it uses the configuration for this election only. The receiver drops the borrowed
+ * configuration when the other members stop attaching it to their votes.
  * - A member never becomes leader with a borrowed configuration, and never attaches one to its
  * votes.
  * - If a member cannot join the elected leader, it does not borrow the same configuration in the

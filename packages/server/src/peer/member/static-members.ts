@@ -4,8 +4,9 @@
  * higher version if it once ran with reconfiguration enabled, for example before a rollback to
  * Bitnami's Helm chart.
  *
- * The learner therefore compares its configuration with the one in the leader's last vote. It
- * reports version 0 if the leader's has version 0 and the same members, roles, groups and weights.
+ * The learner therefore reports version 0 instead of its real version if both of these are true:
+ * - The configuration in the leader's last vote has version 0.
+ * - That configuration has the same members, roles, groups and weights as the learner's.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';

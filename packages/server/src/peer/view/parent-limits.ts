@@ -1,8 +1,10 @@
 /**
- * Finds the parent znodes that are closest to two limits. The first limit is the maximum value of
- * the counter for sequential children. The second limit is the size of the largest child list that
- * clients accept (`jute.maxbuffer`). The server's log and metrics, `zabra status` and `zabra
- * doctor` all use the thresholds and messages defined here.
+ * Finds the parent znodes that are closest to one of these limits, so that operators can be warned:
+ * - the maximum value of the counter that numbers sequential children;
+ * - the maximum size of a child list that clients accept (`jute.maxbuffer`).
+ *
+ * The server's log and metrics, `zabra status` and `zabra doctor` all use the thresholds and
+ * messages defined here.
  */
 
 import { printable, REPLY_HEADER_BYTES, STAT_BYTES } from '@zabra/protocol';

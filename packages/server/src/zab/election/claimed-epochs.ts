@@ -1,8 +1,8 @@
 /**
- * Records the epoch that each server reported when it last voted for itself (quorum-protocol.md
- * 3.1). The leader uses these epochs to detect a server, or a disk, that comes from another
- * ensemble. Once a leader has a quorum, no member of its own ensemble can have data from a later
- * epoch than the leader's. A server that reports a later epoch must therefore have foreign data.
+ * Helps the leader detect a server whose data comes from another ensemble. This file records the
+ * epoch that each server reported when it last voted for itself (quorum-protocol.md 3.1). Once a
+ * leader has a quorum, its epoch is the latest one in which the ensemble can have written data. If
+ * a server reports a later epoch, its data must therefore come from another ensemble.
  */
 
 import { ServerState } from '@zabra/protocol';

@@ -5,9 +5,9 @@
  *
  *   promises -> storing-accepted -> epoch-acks -> syncing-log -> storing-current -> done
  *
- * The leader announces the epoch, and counts itself towards the quorum, only after it has stored
- * its acceptedEpoch. It syncs the whole log before it stores currentEpoch, because the end of the
- * log may exist only in the page cache.
+ * The leader stores the new epoch as its acceptedEpoch first. Only then does it announce the epoch
+ * and count itself towards the quorum. Before it stores currentEpoch, the leader syncs the whole
+ * log, because the end of the log may exist only in the page cache.
  */
 
 import { EPOCH_MAX } from '@zabra/protocol';

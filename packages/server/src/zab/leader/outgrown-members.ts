@@ -1,8 +1,10 @@
 /**
  * Decides when the leader starts a new epoch so that a member can rejoin. A member cannot follow
- * the leader if it has already accepted a later epoch, from a candidate that never became leader.
- * The leader does not react to the member's first connection attempt. It starts the new epoch if
- * such a member tries to connect again more than initLimit after that first attempt.
+ * the leader if it has already accepted a later epoch than the leader's. This happens when another
+ * server proposes a new epoch but then fails to become leader.
+ *
+ * When such a member first connects, the leader begins a waiting period of initLimit. If such a
+ * member connects after that period, the leader starts a new epoch.
  */
 
 export class OutgrownMembers {

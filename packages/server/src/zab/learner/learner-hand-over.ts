@@ -1,11 +1,11 @@
 /**
  * Handles the learner's side of Zabra's protocol extensions for leadership transfer and resource
- * limits (`own-packets.ts`). The leader uses these packets for four purposes:
+ * limits (`own-packets.ts`). The leader sends the learner four kinds of extension packet:
  *
- * - It asks the learner to prepare to lead.
- * - It names the next leader.
- * - It reports that a session has moved to another server.
- * - It reports which write requests it refuses for lack of memory or disk space.
+ * - PREPARE asks the learner to prepare to lead.
+ * - HAND_OVER names the next leader.
+ * - SESSION_MOVED reports that a session has moved to another server.
+ * - REFUSALS reports which writes the leader refuses for lack of memory or disk space.
  */
 
 import {

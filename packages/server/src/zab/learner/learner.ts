@@ -12,8 +12,8 @@
  * currentEpoch.
  * - The ACK of a proposal is sent after the log is synced.
  *
- * The learner pauses the connection while it waits for its disk. It therefore processes no packet
- * before the write completes (scenario S7).
+ * While the learner waits for its disk, it pauses the connection, so that no packet is processed
+ * before the write completes (see quorum-protocol.md 22, scenario S7).
  */
 
 import {
