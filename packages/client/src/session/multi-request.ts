@@ -1,8 +1,8 @@
 /**
  * MultiRequest runs several writes as one transaction, and MultiReadRequest runs several reads in
- * one round trip. For both requests, the reply header says OK regardless of the results. If a
- * transaction fails, the request gets the error code of the operation that failed. In a multiRead,
- * each read has its own result. See client-protocol.md 9.
+ * one round trip. The server's reply header says OK even if an operation failed, so both classes
+ * read the individual results. A MultiRequest fails with the error code of the operation that
+ * failed. A MultiReadRequest returns a separate result for each read. See client-protocol.md 9.
  */
 
 import {

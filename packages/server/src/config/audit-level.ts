@@ -1,5 +1,6 @@
 /**
- * Determines whether the configured log levels suppress the audit log lines for successful changes.
+ * Produces a warning if audit logging is enabled but the logging configuration would discard the
+ * audit lines for successful changes, which are logged at level INFO.
  */
 
 import { type AppenderPlan, Level, type LogPlan } from './log-plan.ts';

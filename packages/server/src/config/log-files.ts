@@ -1,7 +1,8 @@
 /**
  * LogFiles tracks the files that the appenders of a logging configuration write, so that appenders
- * do not overwrite each other's output. Two appenders that name the same file share it. If the
- * archives of two log files would have the same names, rollover is disabled for the second file.
+ * do not overwrite each other's output. Two appenders that name the same file share it. If two
+ * different log files would be rolled over to the same archive names, rollover is disabled for the
+ * second file.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * Writes the configuration files for a server that a `zabra` command sets up: in a Kubernetes pod,
- * in a container, in the local ensemble, or for a backup. The generated zoo.cfg lists the settings
- * in the given order, followed by the members.
+ * Writes the configuration files for the servers that `zabra` commands set up. Such a server runs
+ * in a Kubernetes pod, in a container or in the local ensemble, or is the observer that a backup
+ * uses. The generated zoo.cfg lists the settings in the given order, followed by the members.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * Reads the two clocks that are passed to the state machine once per turn of the event loop. The
- * monotonic clock is for timeouts, and a leader uses the wall clock to timestamp transactions. Both
- * are in whole milliseconds, as in ZooKeeper.
+ * Reads the monotonic clock and the wall clock. The server's state machine receives both times once
+ * per event loop iteration. It uses the monotonic clock for timeouts, and the wall clock for the
+ * timestamps of transactions. Both are in whole milliseconds, as in ZooKeeper.
  */
 
 import { performance } from 'node:perf_hooks';

@@ -1,6 +1,7 @@
 /**
- * Implements hash functions and random bytes with Node's crypto module. The server's deterministic
- * modules use these functions because they must not import `node:crypto` directly.
+ * Provides hash functions and random bytes from Node's crypto module. The server's core must be
+ * deterministic for simulation tests, so it does not import `node:crypto`. These functions are
+ * passed to the core instead.
  */
 
 import { createHash, randomBytes } from 'node:crypto';

@@ -1,10 +1,12 @@
 /**
- * Loop connects the server's state machine to real I/O. On the first input in a turn of Node's
- * event loop, Loop reads the clocks and schedules the end of the turn. Loop then delivers all
- * socket events and completions of that turn to the state machine. At the end of the turn, Loop
- * flushes the state machine's output. Each connection gets one write, regardless of the number of
- * requests. This follows Redis' `beforesleep` (`ae.c`). A timer triggers a turn when there is no
- * input.
+ * Loop connects the server's state machine to real I/O. It works in turns, one per iteration of
+ * Node's event loop:
+ * - On the first input of a turn, Loop reads the clocks and schedules the end of the turn.
+ * - During the turn, Loop passes socket events and I/O completions to the state machine.
+ * - At the end of the turn, Loop sends the state machine's output, with one write per connection
+ *   regardless of the number of requests. Redis does the same in `beforesleep` (`ae.c`).
+ *
+ * If there is no input, a timer starts a turn.
  *
  * The loop makes no decisions and does not interpret the bytes.
  */

@@ -1,4 +1,6 @@
-/** Merges the activity reports of all members, for the JSON and the tables of `zabra top`. */
+/**
+ * Merges the activity reports of all members. `zabra top` prints the result as tables or as JSON.
+ */
 
 import {
   type ClientRow,

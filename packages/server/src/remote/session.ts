@@ -1,7 +1,8 @@
 /**
- * Opens client sessions for commands such as `zabra tree` and `zabra status`, and sets up TLS for
- * their four-letter words. It applies the options `--auth` and `--secure`. As in the shell, the TLS
- * keys, the SASL login and `jute.maxbuffer` come from CLIENT_JVMFLAGS.
+ * Opens client sessions for commands such as `zabra tree` and `zabra status`, according to the
+ * options `--auth` and `--secure`. It also provides the TLS settings with which these commands send
+ * four-letter words. As in `zkCli.sh`, the TLS keys, the SASL login and `jute.maxbuffer` come from
+ * CLIENT_JVMFLAGS.
  */
 
 import fs from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Divergence: changes the tree of one member without a transaction, as a bug might. The member's
- * files are not changed, so only a comparison with the other members can show which tree is wrong.
+ * Injects a fault into a simulation run: it changes one member's in-memory tree without a
+ * transaction, as a bug might. The member's files stay intact, so the fault can be detected only by
+ * comparing that tree with the trees of the other members.
  */
 
 import type { Peer } from '../peer/peer.ts';

@@ -1,7 +1,7 @@
 /**
- * Identifies simulated servers that cannot rejoin the ensemble without help. This can happen when
- * members change their addresses while a server is down. After its restart, that server knows only
- * outdated addresses, so it cannot reach any server that is in contact with the ensemble.
+ * Identifies simulated servers that cannot rejoin the ensemble without help. For example, the other
+ * members may change their addresses while one server is down. After a restart, that server knows
+ * only the old addresses, so it cannot find the ensemble.
  */
 
 import type { Peer } from '../peer/peer.ts';

@@ -1,4 +1,4 @@
-/** Turns an error of a tree command into a message for the user. */
+/** Turns an error in a `zabra tree` command into a message for the user. */
 
 import { isZooKeeperError } from '@zabra/client';
 

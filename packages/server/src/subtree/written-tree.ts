@@ -1,7 +1,7 @@
 /**
- * Holds the znodes that were read from a file of `zabra tree export`. The file may list a path
- * without listing its ancestors. Data and ACLs are moved to a temporary file once they exceed a few
- * MiB (see `spool.ts`), so memory use depends only on the number of znodes.
+ * Holds the znodes that were loaded from an export file, as written by `zabra tree export`. The
+ * file may list a path without listing its ancestors. Data and ACLs are moved to a temporary file
+ * once they exceed a few MiB (see `spool.ts`), so memory use depends only on the number of znodes.
  */
 
 import { OPEN_ACL_UNSAFE } from '@zabra/client';

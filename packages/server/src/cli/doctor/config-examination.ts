@@ -1,8 +1,8 @@
 /**
  * Checks the configuration for `zabra doctor`, by reading it as the server would at startup. It
- * reports each distinct error. It also looks up each key and system property in the tables in
- * `config/`, and reports whether Zabra supports, ignores, refuses or does not know it. A configured
- * value is printed only if the server's own error message would also show it.
+ * reports each distinct error. It also classifies each key and system property as supported,
+ * ignored, refused or unknown, using the tables in `config/`. A configured value is printed only if
+ * the server's own error message would also show it.
  */
 
 import { ACCEPTED_KEYS, ACCEPTED_PREFIXES, isTriggered } from '../../config/accepted-keys.ts';

@@ -1,8 +1,8 @@
 /**
  * `zabra recover --merge`: reads the data directories of all given members, and shows a plan for
- * merging them. It then replaces this server's history with a snapshot of the merged state. The
- * snapshot is installed atomically, so an interrupted merge leaves either the old files or the new
- * state. The merge can then be repeated.
+ * merging them. It then replaces this server's log and snapshots with a snapshot of the merged
+ * data. The replacement is atomic, so an interrupted merge leaves either the old files or the new
+ * snapshot. It is safe to run the command again after an interruption.
  */
 
 import fs from 'node:fs';

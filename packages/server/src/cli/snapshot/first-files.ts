@@ -3,8 +3,8 @@
  * snapshot in a new epoch, so the snapshot's zxid is higher than every earlier zxid. This has two
  * effects:
  * - An old log file cannot undo the restore, because its transactions have lower zxids.
- * - A server refuses clients that have seen a higher zxid than its own. After the restore, no
- *   client has seen one.
+ * - Existing clients can connect. A server refuses any client that has seen a higher zxid than the
+ *   server's own, and no client can have seen a zxid above the snapshot's.
  */
 
 import fs from 'node:fs';

@@ -1,8 +1,8 @@
 /**
  * Prevents `zabra tree mv` from replacing good data at the target with empty or unfinished znodes
- * from the source. For example, a client may recreate a source znode after the move has deleted it.
- * The target then holds the only copy of the original data, and the recreated znode must not
- * overwrite that copy.
+ * from the source. For example, a client may recreate a source znode after the move has copied and
+ * deleted the original. The recreated znode must not overwrite the target, which now holds the only
+ * copy of the original data.
  */
 
 import { type Acl, Perms } from '@zabra/client';

@@ -1,6 +1,7 @@
 /**
- * Finds out who made a change by searching audit logs. Audit lines have no zxid, so they are
- * matched by session and path. A log may be JSON, or any text that includes the line unchanged.
+ * Searches audit logs for the user who made a change, for display in the web console. Audit lines
+ * have no zxid, so they are matched to the change by session and path. The log files may be in
+ * JSON, or in any text format that contains the audit message unchanged.
  */
 
 import fs from 'node:fs';

@@ -2,8 +2,8 @@
  * Decides whether the web console accepts an HTTP request. The Host and Origin headers must match
  * the console's address, and the request must carry the console's access token (ADR 41).
  *
- * Browsers send a cookie to every port of a host, so the console's cookie grants access only to the
- * page's static files. API calls must send the token in a header.
+ * API calls must send the token in a header. The console's cookie grants access only to the static
+ * files, because browsers also send that cookie to any other service on the same host.
  */
 
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
- * Converts between the stored bytes of a znode and the text that the page shows and edits. JSON is
- * handled as text, so large numbers are never rounded.
+ * Converts between the stored bytes of a znode and the text that the web console shows and edits.
+ * JSON is handled as text, so large numbers are never rounded.
  */
 
 import { isUtf8 } from 'node:buffer';

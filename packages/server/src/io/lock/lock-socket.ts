@@ -1,12 +1,12 @@
 /**
- * LockSocket ensures that only one process per machine uses a data directory. The holder listens on
- * the Unix socket `zabra.lock`, and sends its process ID to anyone who connects. The kernel knows
- * whether a process is listening, so killing the holder releases the lock. This also works across
- * containers that share a volume.
+ * LockSocket ensures that only one process per machine uses a data directory. The process that
+ * holds the lock listens on the Unix socket `zabra.lock`, and sends its process ID to anyone who
+ * connects. If that process is killed, the kernel closes the socket, which releases the lock. This
+ * also works across containers that share a volume.
  *
- * A process on another machine cannot connect to the socket, even if the holder is alive.
- * `directory-lock` therefore makes further checks before it treats a holder as dead. Not every file
- * system supports sockets.
+ * The socket has two limits. Some file systems do not support sockets, and a process on another
+ * machine cannot connect even if the lock holder is alive. `directory-lock` therefore makes further
+ * checks before it treats a holder as dead.
  */
 
 import fs from 'node:fs';

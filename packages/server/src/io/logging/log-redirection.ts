@@ -1,7 +1,7 @@
 /**
- * LogRedirection writes log lines to a standard output or error stream that is redirected to a
- * file. Lines that cannot be written have nowhere else to go, so they are dropped and counted. The
- * count is reported once the file can be written again.
+ * LogRedirection writes log lines to standard output or standard error when that stream is
+ * redirected to a file. If a write fails, for example because the disk is full, the lines are
+ * dropped. The number of dropped lines is reported once writes succeed again.
  */
 
 import fs from 'node:fs';

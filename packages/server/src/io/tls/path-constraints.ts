@@ -1,8 +1,8 @@
 /**
- * Checks that the CA certificates in a client's certificate chain are allowed to issue that chain.
- * CA certificates that OpenSSL already validated during the TLS handshake are skipped. Only the
- * common constraints are evaluated. A path with any other constraint, such as a name constraint, is
- * rejected.
+ * Checks that each CA in a client's certificate chain was allowed to issue the certificates below
+ * it. The check skips CAs that OpenSSL already validated during the TLS handshake. It supports only
+ * the common X.509 constraints, and rejects a chain that has any other constraint, such as a name
+ * constraint.
  */
 
 import type { X509Certificate } from 'node:crypto';

@@ -1,9 +1,9 @@
 /**
- * QuorumTls provides TLS on incoming and outgoing connections between servers (quorum-protocol.md
- * 17; ZooKeeper's `QuorumX509Util` and `UnifiedServerSocket`). The first byte identifies the
- * protocol of an incoming connection: 16 (hex) for TLS, ff for the initial election message, 00 for
- * quorum packets, and 5f for SASL. Each side presents a certificate from the ensemble's CA. The
- * certificate should name the host that presents it.
+ * QuorumTls provides TLS on incoming and outgoing connections between servers
+ * (quorum-protocol.md 17; ZooKeeper's `QuorumX509Util` and `UnifiedServerSocket`). The first byte
+ * of an incoming connection identifies its protocol: 0x16 for TLS, 0xff for the initial election
+ * message, 0x00 for quorum packets, and 0x5f for SASL. Each side presents a certificate from the
+ * ensemble's CA. The certificate should name the host that presents it.
  */
 
 import { X509Certificate } from 'node:crypto';

@@ -1,7 +1,7 @@
 /**
  * Copies a snapshot into the archive of a scheduled backup. The source is the data directory of an
- * observer that follows the ensemble. This code also checks whether the observer still has the most
- * recently archived snapshot.
+ * observer that follows the ensemble. This code can also check whether the newest snapshot in the
+ * archive still exists in that data directory.
  */
 
 import fs from 'node:fs';

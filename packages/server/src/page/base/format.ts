@@ -1,4 +1,4 @@
-/** Formats numbers, times and binary data for the page. */
+/** Formats numbers, times and binary data for display in the web console. */
 
 const HEX_ROW_BYTES = 16;
 const DATE = new Intl.DateTimeFormat('sv', { dateStyle: 'short', timeStyle: 'medium' });

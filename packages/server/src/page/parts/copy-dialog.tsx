@@ -1,4 +1,7 @@
-/** Previews an import or a restore with a dry run, and runs it when the user confirms. */
+/**
+ * A web console dialog that previews an import or a restore of znodes. It writes the znodes only
+ * after the user confirms.
+ */
 
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';

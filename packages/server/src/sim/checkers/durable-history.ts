@@ -1,13 +1,13 @@
 /**
  * Determines which data a simulated server would find on its disk if it lost power now: the logged
- * transactions, the zxid of the newest snapshot, and the accepted and current epochs. The files are
- * read by a parser that shares no code with the server. It reads incrementally as disk requests
- * complete, and reads everything again after each crash. The formats are in
+ * transactions, the zxid of the newest snapshot, and the accepted and current epochs. The parser in
+ * this file shares no code with the server. It parses the files incrementally as disk requests
+ * complete, and starts from the beginning after each crash. The formats are in
  * storage-and-config.md 3, 5 and 12.2.
  *
- * A log truncation or a snapshot installation counts as done as soon as the server has recorded its
- * plan in the file `zabra.intent`, because the server would complete the operation at its next
- * start.
+ * Before the server truncates its log or installs a snapshot, it records its plan in the file
+ * `zabra.intent`. From then on, this checker treats the operation as done, because the server would
+ * complete the operation after a crash.
  */
 
 import { adler32, utf8Decode, zxidFromHex } from '@zabra/protocol';
