@@ -1,7 +1,8 @@
 /**
- * Defines how the arguments and options of each client method are validated. Paths are the
- * exception: `arguments.ts` validates them. The rules accept loosely typed values, such as "3" for
- * a version. They reject a call only if it would do something that the caller did not intend.
+ * Defines the validation rules for the arguments and options of each client method. The rules
+ * tolerate a value of the wrong type if its meaning is clear, such as the string "3" for a version.
+ * They reject values that would make the call do something unintended. Paths are validated
+ * separately, in `arguments.ts`.
  */
 
 import type { Acl } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * Backlog caches the sorted item names of a queue. With this cache, a consumer does not have to
- * list a long queue again for every item. To update the cache, Backlog sets no watch, but reads
- * from the queue's Stat how many items were added. Items are numbered consecutively, so Backlog can
+ * Backlog caches the sorted item names of a queue, so that a consumer does not have to list a long
+ * queue again for every item. Backlog needs no watch to stay up to date. The Stat of the queue's
+ * znode shows how many items have been added. Because items are numbered consecutively, Backlog can
  * derive the names of the new items from that count.
  */
 

@@ -2,9 +2,9 @@
  * Contention adds a random pause before a client retries a conflicting update. An update conflicts
  * if another client changed the znode first.
  *
- * Suppose that n clients each update the same znode. Without pauses, they would send about
- * `n * n / 2` write requests, including retries. Each request would cost a transaction, because
- * failed write requests also go into the server's transaction log.
+ * The pauses reduce the load on the servers. Without them, n clients that each update the same
+ * znode once would send about `n * n / 2` write requests in total. Even the failed requests are
+ * costly, because the servers record them in the transaction log.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

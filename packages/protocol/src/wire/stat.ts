@@ -1,8 +1,9 @@
 /**
- * Defines two records: Stat (68 bytes), which clients see, and StatPersisted (60 bytes), which
- * snapshots store. StatPersisted lacks dataLength and numChildren. Its cversion and ephemeralOwner
- * hold the server's internal values, not the values that clients see (storage-and-config.md 6). See
- * client-protocol.md 3.
+ * Defines the two records for a znode's metadata:
+ * - Stat (68 bytes) is sent to clients. See client-protocol.md 3.
+ * - StatPersisted (60 bytes) is stored in snapshots, and lacks dataLength and numChildren. Its
+ *   cversion and ephemeralOwner are the server's internal values, which can differ from the values
+ *   that clients see. See storage-and-config.md 6.
  */
 
 import { numberHi, numberLo } from '../base/int64.ts';

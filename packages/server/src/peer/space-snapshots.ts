@@ -1,7 +1,8 @@
 /**
- * Schedules extra snapshots when disk space is low and autopurge is on (ADR 33). A purge always
- * keeps the newest N snapshots, where N is fixed. Writing N new snapshots therefore lets a purge
- * delete the old snapshots and their logs, which frees disk space.
+ * Frees disk space by taking extra snapshots, when space is low and autopurge is on (ADR 33).
+ * Autopurge keeps the newest N snapshots (`autopurge.snapRetainCount`) and all transaction logs
+ * after the oldest of them. After the server has written N new snapshots, autopurge can delete all
+ * earlier snapshots and their logs.
  */
 
 import { surveyDirectories } from '../log/survey.ts';

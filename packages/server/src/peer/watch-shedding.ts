@@ -1,7 +1,8 @@
 /**
- * Disconnects the clients with the largest watches before a member runs out of memory (ADR 33).
- * Watches are local to a member, so they can fill one member while the others have room. The leader
- * then goes on accepting writes, and this member has to store them.
+ * Frees memory on a server that is about to run out, by disconnecting the clients whose watches use
+ * the most memory (ADR 33). Watches are not replicated, so one server can be short of memory while
+ * the others have enough. In that case the leader keeps accepting writes, and this server must make
+ * room for them.
  */
 
 import type { Clients } from './clients/clients.ts';

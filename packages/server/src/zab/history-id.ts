@@ -1,7 +1,8 @@
 /**
- * Creates history IDs, which distinguish unrelated transaction logs that use the same zxids. Zxids
- * can repeat because every new ensemble starts at epoch 1. An ensemble that was restored by `zabra
- * recover` may also reuse zxids. An ID of 0 means unknown.
+ * Creates history IDs. A history ID identifies an ensemble's sequence of transactions, so that
+ * servers can tell unrelated transaction logs apart. Zxids are not enough for this purpose: every
+ * new ensemble starts at epoch 1, and an ensemble restored by `zabra recover` may reuse zxids. The
+ * ID 0 means that the history is unknown.
  */
 
 const SIDS = 256;

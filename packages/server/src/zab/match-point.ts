@@ -1,9 +1,11 @@
 /**
- * Identifies the last transaction that a learner shares with its leader. The learner uses this
- * transaction to verify that both servers have the same history. The zxid alone is not enough. An
- * ensemble that lost its disks restarts at epoch 1 and reuses zxids. A surviving member may still
- * have different transactions with those zxids. Between Zabra servers, DIFF and TRUNC therefore
- * carry the header of the last shared transaction:
+ * Identifies the last transaction that a learner shares with its leader, so that the learner can
+ * verify that both servers have the same history.
+ *
+ * A zxid alone does not identify a transaction. For example, if most members lose their disks, the
+ * ensemble restarts at epoch 1 and reuses zxids. A member that kept its disk still has the old
+ * transactions with those zxids. Between Zabra servers, DIFF and TRUNC packets therefore carry the
+ * whole header of the last shared transaction:
  *
  *   header = long session, int cxid, zxid, long time, int type
  */

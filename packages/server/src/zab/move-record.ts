@@ -1,9 +1,11 @@
 /**
- * Defines the transaction that the leader logs when a client reconnects from a learner to another
- * server (ADR 40). The transaction tells the learner that its connection for this session is stale.
+ * Defines the transaction that records a session's move to another server (ADR 40). The leader logs
+ * this transaction when a client leaves a learner and reconnects elsewhere. The transaction tells
+ * that learner that its connection to the client is stale.
  *
- * It is encoded as an ordinary error transaction, with the code SESSIONMOVED and an xid that
- * clients never use for requests. It changes no data, and Apache ZooKeeper can read it.
+ * The move is encoded as an ordinary error transaction, so it changes no data and Apache ZooKeeper
+ * can read it. The transaction has the code SESSIONMOVED and an xid that clients never use for
+ * requests.
  */
 
 import { ErrorCode, OpCode, Xid } from '@zabra/protocol';

@@ -1,15 +1,16 @@
 /**
  * Defines the interface through which the leader and learner read and change the ensemble
- * configuration (quorum-protocol.md 15.4 and 15.5). `peer/member/role-reconfig.ts` implements the
- * interface. That file recognizes reconfig transactions and stores the proposed and committed
- * configurations. The rules are:
+ * configuration (quorum-protocol.md 15.4 and 15.5). The implementation,
+ * `peer/member/role-reconfig.ts`, must follow these rules:
  *
- * - `ZabHost.verifiers` and `ensemble` reflect a change immediately.
- * - A member must store a new configuration before it acknowledges it, because elections depend on
- * it. When `onProposed`, `onNewLeader` or `onEpoch` delivers a configuration, the server therefore
- * writes it to disk before calling `onStored` or `onSynced`, which send the acknowledgements.
- * - A method returns a string if the new configuration changes this server's role or its leader.
- * The server must then stop leading or following. The string describes the reason.
+ * - It recognizes reconfig transactions, and stores the proposed and committed configurations.
+ * - It updates `ZabHost.verifiers` and `ensemble` as soon as the configuration changes.
+ * - It writes a new configuration to disk before the server acknowledges that configuration,
+ *   because elections depend on the stored copy. New configurations arrive through `onProposed`,
+ *   `onNewLeader` and `onEpoch`. The callbacks that send acknowledgements (`onStored` and
+ *   `onSynced`) must wait for the write.
+ * - If a new configuration changes this server's role or its leader, the method returns the reason
+ *   as a string. The server must then stop leading or following.
  */
 
 import type { EnsembleConfig } from './ensemble-config.ts';

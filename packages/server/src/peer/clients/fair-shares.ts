@@ -2,14 +2,15 @@
  * Decides which client connection is served next, so that a client with expensive requests cannot
  * starve other clients (ADR 34). The algorithm is start-time fair queuing:
  *
- * - The work that a request causes is measured in bytes. Visiting a znode or an ACL entry counts as
- * a fixed number of bytes.
- * - A share is the amount of work that one connection may cause in one event loop iteration.
- * - Each connection has a counter of its total work (`workMark`). A server-wide counter, the
- * virtual clock, grows by at most one share per iteration.
- * - A connection is served immediately if its counter exceeds the clock by at most one share.
+ * - Each connection has a counter of the work that its requests have caused (`workMark`). Work is
+ *   measured in bytes, and visiting a znode or an ACL entry counts as a fixed number of bytes.
+ * - Each connection is entitled to a certain amount of work, called a share, in each event loop
+ *   iteration.
+ * - The counters are compared with a server-wide counter, the virtual clock. The clock advances by
+ *   at most one share per iteration.
+ * - A connection that is at most one share ahead of the clock is served immediately.
  * - All other connections wait until the end of the iteration. The server then serves them, lowest
- * counter first, until the iteration's work budget is spent. It always serves at least one.
+ *   counter first, until the iteration's work budget is spent. It always serves at least one.
  */
 
 /** Work that one connection may cause in a turn without waiting; about a millisecond. */

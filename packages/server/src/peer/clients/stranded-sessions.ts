@@ -1,14 +1,14 @@
 /**
- * Decides when a standalone server expires the session of a client that has seen a newer zxid than
- * the server has. This happens when the server has lost data. The server refuses such a client,
- * which in an ensemble would then try another server. A standalone server's client has no other
- * server, and would retry forever if its session did not expire. The rules are:
+ * Decides when a standalone server expires the session of a client that is ahead of the server.
+ * After a server has lost data, a client may have seen a newer zxid than the server has. The server
+ * refuses the connections of such a client. In an ensemble, the client would move to another
+ * server. With a standalone server, the client would retry forever unless its session expires.
  *
- * - If the client's last zxid is in epoch 0, which only standalone servers use, the session expires
- * immediately.
- * - If the zxid is in a later epoch, the session expires after the client has retried for its whole
- * session timeout. This delay protects the clients of an ensemble when one member is started
- * standalone by mistake.
+ * The time of expiry depends on the epoch of the client's last zxid:
+ * - Epoch 0 is used only by standalone servers. The session expires immediately.
+ * - A later epoch comes from an ensemble. The session expires after the client has retried for its
+ *   whole session timeout. If one member was started standalone by mistake, this delay gives the
+ *   client time to reach another member.
  */
 
 import { epochOf } from '@zabra/protocol';

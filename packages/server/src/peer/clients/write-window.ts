@@ -1,11 +1,11 @@
 /**
- * Limits the number of write requests in flight (ADR 34). Without a limit, bulk writers (clients
- * that pipeline many writes) would delay clients that send one write at a time. The limit delays
- * only bulk writers, and only while other clients are also writing.
+ * Limits the number of write requests in flight, so that bulk writers do not delay other clients
+ * (ADR 34). A bulk writer is a client that sends many writes without waiting for the replies. The
+ * limit applies only to bulk writers, and only while other clients are also writing.
  *
- * The limit is the number of writes that this server commits in a few round trips. A limit of this
- * size keeps the disks and the network busy without building a long queue. TCP's BBR algorithm uses
- * the same idea.
+ * The server measures its commit rate and its lowest commit latency. It then allows as many writes
+ * as it can commit in a small multiple of that latency. This keeps the disks and the network busy
+ * without building a long queue. TCP's BBR algorithm uses the same idea.
  */
 
 /** A connection with this many unanswered requests counts as pipelining for this long. */

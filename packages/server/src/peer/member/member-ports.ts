@@ -1,8 +1,10 @@
 /**
- * Opens the election port, and applies address changes after a reconfiguration. This class moves
- * the election and client ports, and updates the list of servers that receive this server's votes.
- * If the quorum port has changed, this class closes the old port. `quorum-listener.ts` opens the
- * new port later.
+ * Opens this server's election port, and applies address changes after a reconfiguration:
+ * - If the election port or the client port has a new address, this class reopens the port there.
+ * - If the quorum port has a new address, this class only closes the old port. `quorum-listener.ts`
+ *   opens the new port later.
+ * - If the members have changed, this class updates the list of servers that receive election
+ *   votes.
  */
 
 import { type HostPort, isSamePlace, placeKey } from '@zabra/protocol';

@@ -1,8 +1,9 @@
 /**
- * Sums the limits and usage of the quotas under each top-level znode, for the metrics. As in Apache
- * ZooKeeper, the sum uses a quota's hard limit if there is one, and otherwise its soft limit. An
- * unset limit has the value -1, and that value is added to the sum too. At most 10,000 quotas are
- * counted.
+ * Computes the quota metrics of each top-level znode, by adding up the limits and the usage of the
+ * quotas in its subtree. At most 10,000 quotas are counted.
+ *
+ * As in Apache ZooKeeper, each quota contributes its hard limit if it has one, and otherwise its
+ * soft limit. A quota with neither limit contributes -1.
  */
 
 import { printable } from '@zabra/protocol';

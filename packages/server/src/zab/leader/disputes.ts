@@ -1,14 +1,15 @@
 /**
- * Decides whether the leader or a follower has the wrong data when their tree digests differ (ADR
- * 32). The follower acknowledges nothing until the decision is made. A leader can therefore serve
+ * Decides whether the leader or a follower has the wrong data when their tree digests differ
+ * (ADR 32). The follower acknowledges nothing until the decision is made, so a leader can serve
  * only if a quorum agrees with its data. The rules are:
  *
  * 1. If a quorum computed the same digest independently, that digest is correct.
- * 2. If all voters have replied and no digest has a quorum, the tree with the better record in
- * earlier digest comparisons wins. From best to worst, a tree has either matched another server's
- * tree, never been compared, or had a mismatch. If neither tree was ever compared, the leader's
- * tree wins. This rule does not apply if the follower's tree has had a mismatch.
- * 3. If these rules give no decision, neither tree is overwritten, and the follower keeps waiting.
+ * 2. If the follower found the mismatch while it was serving clients, only rule 1 can decide.
+ * 3. Otherwise, once all voters have replied, earlier comparisons decide. A tree that has matched
+ *    another server's tree ranks highest, followed by a tree that was never compared, and then by a
+ *    tree that has failed a comparison. The tree with the higher rank wins. If neither tree was
+ *    ever compared, the leader's tree wins.
+ * 4. If these rules give no decision, neither tree is overwritten, and the follower keeps waiting.
  */
 
 import { zxidToHex } from '@zabra/protocol';

@@ -3,9 +3,9 @@
  * leader transfers leadership to itself. This transfer needs no election and disconnects no
  * clients.
  *
- * A transfer may be impossible, for example because there are Apache followers. In that case, the
- * leader continues until just before the overflow. It then commits its outstanding proposals and
- * steps down. An Apache leader always steps down, which causes an election.
+ * A transfer may be impossible, for example because some followers run Apache ZooKeeper. In that
+ * case, the leader continues until just before the overflow, commits its outstanding proposals, and
+ * steps down. This causes an election, as every overflow does in Apache ZooKeeper.
  */
 
 import { counterOf } from '@zabra/protocol';

@@ -1,7 +1,8 @@
 /**
- * Checks a leader's DIFF or TRUNC packet against the learner's transaction log. Two logs can have
- * the same zxids and different contents, for example after a restore from a backup. A learner with
- * such a log must ask for a snapshot instead.
+ * Checks whether a learner can safely synchronize with a leader by DIFF or TRUNC. Both methods
+ * assume that the two servers have the same transactions up to some zxid. However, two logs can
+ * have different transactions under the same zxids, for example after a restore from a backup. In
+ * that case, the learner must ask the leader for a snapshot instead.
  */
 
 import { EMPTY_BYTES, PacketType, zxidToHex } from '@zabra/protocol';
