@@ -1,7 +1,7 @@
 /**
- * Converts the `ZABRA_LOG*` environment variables into the system properties that configure logging
- * in Apache's server. `bin/zkEnv.sh` passes the logging settings in these variables, because
- * SERVER_JVMFLAGS cannot hold a path that contains white space.
+ * Converts the `ZABRA_LOG*` environment variables into ZooKeeper's system properties for logging.
+ * The script `bin/zkEnv.sh` sets these variables. It cannot pass the properties as flags in
+ * SERVER_JVMFLAGS, because a log path may contain white space.
  */
 
 import fs from 'node:fs';

@@ -1,14 +1,14 @@
 /**
- * Manages the marker file `zabra.merging`. `zabra recover --merge` rebuilds damaged data. If it
- * finds that some transactions are lost, it creates this file before it writes the rebuilt data,
- * and removes the file afterwards. If the command is interrupted, the file remains and prevents the
- * server from starting.
+ * Manages the marker file `zabra.merging`, which prevents a server from starting after an
+ * interrupted `zabra recover --merge`. That command rebuilds damaged data, and uses the marker only
+ * if some transactions cannot be recovered. The command creates the marker before it writes the
+ * rebuilt data, and removes the marker afterwards.
  *
- * Starting the server after an interrupted merge could destroy data. The merge first writes a
- * snapshot, and then gives the data a new identifier (the history ID). When the other members see a
- * new ID, they keep a copy of their own data before replacing it. If the server started with the
- * new snapshot but the old ID, they would keep no copy, although their data might contain the
- * missing transactions.
+ * Starting the server after an interrupted merge could destroy the last copy of those transactions.
+ * The merge first writes a snapshot, and then gives the data a new identifier (the history ID). The
+ * new ID tells the other members to save their own data before they replace it. If the server
+ * started with the new snapshot but the old ID, the other members would overwrite their data
+ * without saving it.
  *
  * Line 1 of the file is the name of the snapshot, and line 2 is the confirmation code of the merge.
  * Each further line describes data that could not be recovered.

@@ -2,17 +2,18 @@
  * Reads the files `acceptedEpoch` and `currentEpoch`, and determines the two epochs at startup
  * (quorum-protocol.md 4.3, storage-and-config.md 12.2). Each file contains only a decimal number.
  *
- * The server recreates a file that is missing or that is out of date compared with the log. It does
- * so only if it can choose a safe value:
+ * If a file is missing or older than the transaction log, the server recreates the file, provided
+ * that it can choose a safe value:
  *
- *   accepted  The server has promised to follow no leader of a lower epoch. A value that is too low
- *             could let two leaders share an epoch, whereas a high value only skips epoch numbers.
- *             The server therefore uses the upper bound stored in `zabra.watermark`. If there is
- *             none, it adds a large margin (EPOCH_LEAP) to the highest epoch found in its data.
- *   current   Elections rank servers by this epoch, so the value must never be too high. It may be
- *             too low by one, but not by more. If the lost value was either N or N + 1, the server
- *             uses N. This is safe because any server with epoch N + 1 has all of this server's
- *             transactions.
+ *   accepted  This epoch is a promise not to follow a leader of any lower epoch. Too low a value
+ *             could let two leaders share an epoch, whereas too high a value only skips epoch
+ *             numbers. The server therefore uses the upper bound stored in `zabra.watermark`.
+ *             Without that bound, it adds a large margin (EPOCH_LEAP) to the highest epoch in its
+ *             data.
+ *   current   Elections rank servers by this epoch, so the value must never be too high. If the
+ *             lost value is known to be either N or N + 1, the server uses N. It may then lose an
+ *             election to a server with epoch N + 1, but that server has all of this server's
+ *             transactions. If the lost value is less certain, there is no safe choice.
  */
 
 import { assert, EPOCH_MAX, epochOf, utf8Decode } from '@zabra/protocol';

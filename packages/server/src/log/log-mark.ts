@@ -1,14 +1,15 @@
 /**
- * Reads and writes the marker files that let a server detect at startup that its log is lost,
- * outdated or wrong. The markers are in the snapshot directory, so they survive the loss of the log
- * directory. Without them, a server that has lost its log would mistake its last snapshot for the
- * latest state.
+ * Reads and writes marker files. At startup, a server uses these files to detect that its
+ * transaction log is lost, outdated or wrong. Without the markers, a server that has lost its log
+ * would mistake its last snapshot for the latest state. The markers are in the snapshot directory,
+ * so they survive the loss of the log directory.
  *
  *   zabra.newest-log     The first zxid of the newest log file, in the format of `side-record`.
  *                        Only ensemble members write this marker.
- *   zabra.log-elsewhere  The update counter of `zabra.watermark` (a file in the log directory) when
- *                        the newest log file was created. It reveals an outdated log directory.
- *                        Only servers with a separate log directory write this marker.
+ *   zabra.log-elsewhere  A copy of the update counter in the log directory's `zabra.watermark`,
+ *                        taken whenever a log file is created. If the original counter is lower
+ *                        than the copy, the log directory is outdated. Only servers with a separate
+ *                        log directory write this marker.
  *   zabra.diverged       A text that explains why the other members rejected this server's data.
  */
 

@@ -1,9 +1,10 @@
 /**
  * SnapshotJob: writes one snapshot and gives it its final name. A regular snapshot is added to the
  * existing files. A snapshot received from a leader replaces all existing log files and snapshots
- * (quorum-protocol.md 22, scenario S9). To make the replacement atomic, the server first records
- * the planned replacement in the file `zabra.intent`. Once that file is on stable storage, the
- * replacement is always completed, even after a crash.
+ * (see "old log files precede a received snapshot" in quorum-protocol.md 22).
+ *
+ * To make the replacement atomic, the server first records its plan in the file `zabra.intent`.
+ * Once that file is on stable storage, the replacement is always completed, even after a crash.
  */
 
 import { ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
  * addWatch (106): sets a persistent watch on a path. The server does not check that the path is
- * valid, that the znode exists, or that the client may read it (client-protocol.md 11.1). A
- * successful reply has a body of four zero bytes (client-protocol.md trap 16).
+ * valid, that the znode exists, or that the client may read it (client-protocol.md 11.1). As in
+ * Apache ZooKeeper, the body of a successful reply is the error code 0, encoded in four bytes.
  *
  *   request  path, mode
  *   reply    err

@@ -1,8 +1,10 @@
 /**
- * Holds the outcome of the last applied transaction, from which its reply is built. The reply must
- * be written before the next transaction is applied, because this object is reused and the reply's
- * Stat is read from the current tree. A multi is the exception: the Stat after each of its
- * operations is stored here.
+ * Holds the result of the most recently applied transaction, which the server uses to build the
+ * reply to the client. The reply must be written before the next transaction is applied, for two
+ * reasons:
+ * - This object is reused for every transaction.
+ * - The Stat in the reply is read from the current tree. Only for a multi does this object store
+ *   Stats, one for each operation.
  */
 
 import { ErrorCode, JuteWriter, OpCode } from '@zabra/protocol';

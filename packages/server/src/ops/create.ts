@@ -1,7 +1,8 @@
 /**
- * create (1), create2 (15), createContainer (19) and createTTL (21): one operation with four
- * opcodes. The opcode and flags together determine the kind of znode, with different rules inside a
- * multi (client-protocol.md 8.1 and 9, ZooKeeper's `pRequest2TxnCreate`).
+ * Creates a znode. This file handles four opcodes: create (1), create2 (15), createContainer (19)
+ * and createTTL (21). The opcode and the flags together determine the kind of znode. Inside a
+ * multi, they are interpreted slightly differently. See client-protocol.md 8.1 and 9, and
+ * ZooKeeper's `pRequest2TxnCreate`.
  *
  *   request  path, data, acl, flags [, ttl]         only createTTL has a ttl
  *   txn      path, data, acl, ephemeral, parentCversion       for create and create2

@@ -1,7 +1,8 @@
 /**
- * Remembers the results of permission checks against long ACLs. One check can take tens of
+ * Caches the results of permission checks against long ACLs. One check can take tens of
  * milliseconds, and a client can pipeline thousands of small writes that all need the same check.
- * The cache does not keep ACLs alive, and is emptied when it reaches its size limit.
+ * The cache is emptied when it reaches its size limit. It holds only weak references to ACLs, so
+ * unused ACLs can still be garbage-collected.
  */
 
 import type { Acl, Id } from '@zabra/protocol';

@@ -4,8 +4,8 @@
  * znodes. Their Stats contain only the data length and the number of children, and watches on them
  * never fire.
  *
- * All Keeper clients start by reading the feature flags below /keeper. Once a client has read a
- * virtual znode, the server therefore treats it as a Keeper client.
+ * The server also uses these reads to recognize Keeper clients, which always start by reading the
+ * feature flags below /keeper. Any client that reads a virtual znode is treated as a Keeper client.
  */
 
 import {

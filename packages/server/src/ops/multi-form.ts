@@ -1,8 +1,9 @@
 /**
- * Checks whether a multi request can be decoded, and decides how a malformed one is rejected
- * (client-protocol.md 9). As in Apache ZooKeeper 3.9.5, a malformed multi is recorded in the
- * transaction log as an error transaction, unlike other malformed writes. The exception is a multi
- * whose first malformed operation is a create with a null ACL. Such a multi is not logged.
+ * Checks whether a multi request can be decoded, and decides how a malformed multi is rejected
+ * (client-protocol.md 9). The behaviour matches Apache ZooKeeper 3.9.5:
+ * - A malformed multi normally gets a zxid and is logged as an error transaction.
+ * - If the first fault in the multi is a create with a null ACL, the multi is rejected without
+ *   being logged, like any other malformed write.
  */
 
 import { isCreateMode, isTtlMode, type JuteReader, OpCode } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * Defines the options that the replicated state receives at construction: the switches that
- * ZooKeeper reads from system properties, and the cryptographic functions that this layer is not
- * allowed to import itself.
+ * Defines the options for creating the replicated state (the data tree and the sessions). Most
+ * options correspond to ZooKeeper's system properties. The caller also supplies the cryptographic
+ * functions, because this module must not depend on Node's `crypto`.
  */
 
 import type { PathHash } from '../tree/path-hash.ts';

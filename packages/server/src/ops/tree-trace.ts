@@ -1,8 +1,8 @@
 /**
- * Keeps a compact summary of a learner's tree: 8 bytes per znode, derived from its creation zxid
- * and creation time. When the leader sends a snapshot, the learner may have to discard its tree to
- * free memory. With the summary, the learner can still check afterwards whether its old tree and
- * the snapshot came from the same sequence of transactions.
+ * Lets a learner check whether a snapshot from the leader comes from the same sequence of
+ * transactions as the learner's old tree. The learner may have to free the old tree before it loads
+ * the snapshot, so it keeps a compact summary for this check. The summary has 8 bytes per znode,
+ * derived from the znode's creation zxid and creation time.
  */
 
 import { zxidHi, zxidLo } from '@zabra/protocol';

@@ -1,10 +1,11 @@
 /**
  * AclTable: stores each distinct ACL once, under a small id that znode records refer to. Two ACLs
- * are equal if they have the same entries in the same order (storage-and-config.md T22). Each ACL
- * has a count of the records that refer to it. The count includes old versions of records that are
- * retained for snapshots in progress. An id is freed when its count reaches zero. Ids are local to
- * one server, so the snapshot loader assigns new ids. Based on ZooKeeper's
- * `ReferenceCountedACLCache`.
+ * are equal if they have the same entries in the same order. Ids are local to one server, so the
+ * snapshot loader assigns new ids. Based on ZooKeeper's `ReferenceCountedACLCache` (see T22 in
+ * storage-and-config.md).
+ *
+ * ACLs are reference-counted, and an id is freed when no record refers to it. The count includes
+ * old versions of records that are retained for snapshots in progress.
  *
  * Invariant: each entry in `#ids` maps to exactly one ACL that is in use. No ACL has the id 0.
  */

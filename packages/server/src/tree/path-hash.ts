@@ -1,10 +1,11 @@
 /**
- * PathHash: the hash function of the path index. Its seed is secret, so clients cannot choose
- * colliding paths that would make lookups linear.
+ * PathHash: the hash function of the table that finds a znode by its path. The seed is secret, so
+ * clients cannot slow down lookups by choosing paths that collide.
  *
- * The hash consumes two bytes of the path per multiplication. Consuming four bytes would allow
- * collisions that work for every seed: flipping the highest input bit would always change the
- * product in the same way, and the next four bytes could cancel that change.
+ * Each step of the hash multiplies two bytes of the path into the result. With four bytes per step,
+ * a client could construct collisions without knowing the seed. Flipping the highest bit of one
+ * step's input would change the product predictably, and the next step's input could cancel that
+ * change.
  *
  * Using two bytes per step costs 5 ns for a 30-byte path. For comparison, a lookup among a million
  * znodes takes at least 250 ns.

@@ -1,7 +1,10 @@
 /**
- * ItemSizes: determines the size of a record in a snapshot body from its length fields, before the
- * rest of the record is parsed. The result is a byte count, `INCOMPLETE` if more input is needed,
- * or `INVALID` with the reason in `error`.
+ * ItemSizes: tells the snapshot loader how long the next record is, so that the loader can wait for
+ * the whole record before parsing it. Only the record's length fields are read. Each method returns
+ * one of these results:
+ * - The size of the record in bytes.
+ * - `INCOMPLETE`, if more input is needed.
+ * - `INVALID`, if the record is malformed. The `error` property then gives the reason.
  */
 
 import { STAT_PERSISTED_BYTES } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * Copies a short range of bytes between two DataViews, four bytes at a time. For the short ranges
- * that are copied from a znode into a reply, this is faster than `set(subarray())`, which allocates
- * an object per call.
+ * Copies a short range of bytes between two DataViews, four bytes at a time. The server uses this
+ * to copy parts of a znode into a reply. For short ranges, it is faster than `set(subarray())`,
+ * which allocates an object per call.
  */
 
 /** Above this many bytes, the native copy is faster. */

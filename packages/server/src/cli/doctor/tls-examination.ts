@@ -1,4 +1,4 @@
-/** Checks the certificates that the server would present and trust on its TLS ports. */
+/** Checks a server's TLS certificates and trusted CA certificates, for `zabra doctor`. */
 
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';

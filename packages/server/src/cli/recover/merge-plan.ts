@@ -3,9 +3,9 @@
  * states which member's transaction history to use, whether that history is complete, and which
  * data will be written.
  *
- * Like a leader election, the plan chooses the most up-to-date member. A later transaction could
- * have been committed only if a quorum had stored it, and any two quorums overlap. The chosen
- * history is therefore complete if the files of a quorum contain no later transaction.
+ * Like a leader election, the plan chooses the most up-to-date member. That member's history is
+ * known to be complete if the directories of a quorum contain no newer transaction. The reason is
+ * that every committed transaction was stored by a quorum, and any two quorums share a member.
  */
 
 import { EPOCH_MAX, makeZxid } from '@zabra/protocol';

@@ -1,7 +1,8 @@
 /**
- * Keeps one ZooKeeper session for each web console user (visitor) who has signed in, and one shared
- * session for all anonymous visitors. None of these sessions uses the console's own login. Idle
- * sessions are closed.
+ * Manages the ZooKeeper sessions of the web console's users, called visitors. Each signed-in
+ * visitor has a separate session, which is authenticated with that visitor's credentials. All
+ * anonymous visitors share one session. These sessions never use the console's own user name and
+ * password. Idle sessions are closed.
  */
 
 import { randomBytes } from 'node:crypto';

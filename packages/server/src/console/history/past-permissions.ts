@@ -1,7 +1,7 @@
 /**
- * Decides which past changes in a subtree a web console user may see. The user needs read
- * permission on the changed znode and on its ancestors within the subtree. That permission must
- * have existed continuously since the change.
+ * Decides which past changes in a subtree a web console user may see. A change is visible only if
+ * the user has been allowed to read the znode at all times since that change. The same condition
+ * applies to each of the znode's ancestors within the subtree.
  */
 
 import { Perms } from '@zabra/client';

@@ -1,6 +1,7 @@
 /**
- * Deletes a subtree in two steps. The first step counts the znodes and checks all permissions. The
- * second step counts and checks again, and deletes only if it finds the same znodes.
+ * Deletes a subtree for the web console, in two steps. The first step counts the znodes and checks
+ * all permissions, so that the user can confirm the deletion. The second step repeats this scan,
+ * and deletes the subtree only if it still consists of the same znodes.
  */
 
 import { createHash } from 'node:crypto';

@@ -1,8 +1,9 @@
 /**
- * Protects data files against delayed writes from another machine, by replacing each file with a
- * copy. On a shared disk, the previous holder of the directory lock may have started a write just
- * before losing access to the disk. That write may reach the disk hours later. By then, the server
- * uses only the copy. The delayed write changes the old file and does no harm.
+ * Protects the data files on a shared disk against delayed writes from another machine. The machine
+ * that previously used the data directory may have started a write just before it lost access to
+ * the disk. That write may reach the disk hours later. This module therefore replaces each data
+ * file with a copy. The delayed write then changes only the old file, which the server no longer
+ * uses.
  */
 
 import fs from 'node:fs/promises';

@@ -1,7 +1,7 @@
 /**
- * LogPipe queues log lines for a pipe, a socket or a terminal, and a `LogRelay` writes them. A
- * Node.js stream is not used, because its queue has no limit and cannot be flushed while the
- * process exits.
+ * LogPipe queues the log lines that go to a pipe, a socket or a terminal. A `LogRelay` performs the
+ * actual writes. A Node.js stream would be unsuitable here, because a stream's queue has no size
+ * limit and cannot be flushed while the process exits.
  */
 
 import { LogRelay, sleep } from './log-relay.ts';

@@ -3,9 +3,9 @@
  * still open files. A server that cannot open a snapshot or the next log file must exit, whereas a
  * refused client can try another server.
  *
- * Each new descriptor gets the lowest free number (POSIX `open`). If a new socket gets the number
- * N, at least N descriptors are therefore in use. SocketGate closes a new socket if its number is
- * too high. The highest numbers thus stay free for files.
+ * SocketGate estimates how many descriptors are in use from the descriptor number of each new
+ * socket. POSIX assigns the lowest free number, so a socket with number N means that all lower
+ * numbers are taken. If N is close to the process's limit, SocketGate closes the socket.
  */
 
 import type net from 'node:net';

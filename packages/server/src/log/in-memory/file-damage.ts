@@ -1,6 +1,7 @@
 /**
- * FileDamage: represents the damage to one file as an overlay on the written bytes. The server
- * process reads the damaged bytes, while the checkers still see the bytes that the process wrote.
+ * FileDamage: simulates damage to one file on an in-memory disk. The damage is an overlay that
+ * leaves the original bytes intact. The simulated server reads the damaged bytes, while the
+ * simulator's checkers still see the original bytes.
  */
 
 const UNREADABLE = 'EIO: i/o error, read';

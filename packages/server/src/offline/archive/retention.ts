@@ -1,8 +1,8 @@
 /**
  * Deletes old snapshots and logs from a scheduled backup. `--keep N` keeps at least the newest N
- * snapshots. It also keeps all files that are needed to restore any time in the last N - 1
- * intervals of the schedule. Because of this second rule, extra snapshots taken between the
- * scheduled ones do not shorten the period that can be restored.
+ * snapshots. It also guarantees that any point in the last N - 1 backup intervals can be restored.
+ * For example, hourly backups with `--keep 25` cover the last 24 hours, even if extra snapshots
+ * were taken between the scheduled ones.
  */
 
 import fs from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Calls the web console's API from the browser. Each call sends the console's access token and the
- * key that identifies the user.
+ * Calls the web console's API from the browser. Each call sends the console's access token. If the
+ * user has signed in, the call also sends the key that the console issued at sign-in.
  */
 
 import type { Api, ErrorKind, ReplyLine, RouteName } from '../../console/api/shapes.ts';

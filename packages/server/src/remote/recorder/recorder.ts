@@ -1,7 +1,8 @@
 /**
- * Recorder: a child process that follows an Apache or Zabra ensemble as an observer, without being
- * in any member list. It writes the same files as a server, and exits when its parent process
- * exits.
+ * Recorder: copies the data of a running Apache or Zabra ensemble to local files. It runs a child
+ * process that connects to the ensemble as an observer, and writes snapshots and logs as a server
+ * does. The observer does not have to be in the ensemble's configuration. The child process exits
+ * when its parent exits.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';

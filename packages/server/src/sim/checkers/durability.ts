@@ -1,10 +1,11 @@
 /**
- * Checks that nothing acknowledged is lost, using the durable contents of every disk. The checked
- * properties are:
+ * Checks that a simulated ensemble loses no acknowledged transaction. The checker looks only at
+ * data that would survive a power failure, and verifies these properties:
  * - A committed transaction is on the disks of a quorum before any server applies it.
- * - An established leader's history and epoch are on the disks of a quorum.
+ * - By the time a leader starts serving, its transactions and its epoch are on the disks of a
+ *   quorum.
  * - Each epoch has only one leader.
- * - A disk keeps any committed history that it once held.
+ * - Once a disk holds a committed transaction, the disk never loses that transaction.
  *
  * These are invariants I1 to I3 and I9 to I11 of quorum-protocol.md 21.
  */

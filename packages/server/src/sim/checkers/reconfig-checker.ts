@@ -1,8 +1,10 @@
 /**
- * Checks the result of a reconfiguration against the membership that was committed before it. A
- * successful result must be that membership with the requested change applied, and its version must
- * be the zxid of the reconfiguration. A refusal such as RECONFIGINPROGRESS is always accepted,
- * because it depends on temporary server state that the checker cannot see.
+ * Checks that a reconfiguration in a simulation run makes exactly the requested change. After a
+ * successful request, the membership must equal the previously committed membership with that
+ * change applied. The new configuration's version must be the zxid of the reconfiguration.
+ *
+ * The checker accepts a refusal such as RECONFIGINPROGRESS at any time, because refusals depend on
+ * temporary server state that the checker cannot see.
  */
 
 import type { ReconfigRequest } from '@zabra/client/session';

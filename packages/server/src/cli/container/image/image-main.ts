@@ -1,7 +1,8 @@
 /**
- * `zabra image-files`: run by `docker-entrypoint.sh` before a server starts. It writes zoo.cfg, the
- * JAAS file and `myid`, each only if it does not exist. It prints the server's flags on standard
- * output for the script, and messages on standard error.
+ * `zabra image-files`: prepares the configuration of a server in a container. The script
+ * `docker-entrypoint.sh` runs this command before it starts the server. The command creates
+ * zoo.cfg, the JAAS file and `myid`, but never overwrites an existing file. It prints the server's
+ * flags on standard output, where the script reads them. Messages go to standard error.
  */
 
 import fs from 'node:fs';

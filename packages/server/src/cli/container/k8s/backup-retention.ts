@@ -1,7 +1,8 @@
 /**
- * Decides which old backups `zabra k8s backup --keep` removes. An ensemble that has lost its data
- * is backed up like any other, and its backups must not displace those that still have the data.
- * A backup is therefore removed only if the newest backup continues its history.
+ * Decides which old backups `zabra k8s backup --keep` removes. If an ensemble loses its data and
+ * starts again empty, the new backups must not displace the old backups that still hold the data.
+ * An old backup is therefore removed only if the newest backup holds a later state of the same
+ * data. This is determined from zxids and znode creation times.
  */
 
 import fs from 'node:fs';
