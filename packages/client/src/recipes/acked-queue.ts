@@ -194,7 +194,7 @@ function claimOf(zk: ZooKeeperClient, znode: OwnedZnode, item: Item, forget: () 
       return forget();
     }
     const why = lossBefore ?? 'the acknowledgement was not confirmed';
-    throw new HoldLostError(`Lost ${what}: ${why}. It may be delivered again`);
+    throw new HoldLostError(`Lost ${what}: ${why}. The item may be delivered again`);
   };
   let acknowledged: Promise<void> | undefined;
   return { ...hold, data: item.data, ack: () => (acknowledged ??= acknowledge()) };

@@ -224,9 +224,8 @@ function addRepairs(program: Command): void {
     .option('--backup <directory>', 'Copy the data files to this directory before recovery')
     .option(
       '--kept <directory>',
-      "Export this server's zabra.kept.* files to this directory, without running a recovery. " +
-        "These files hold old data that the server set aside when the leader's data replaced it. " +
-        'This option is not related to --keep',
+      'Export only; do not recover. Before a server discards writes that the leader lacks, it ' +
+        'saves its data in zabra.kept.* files. This option exports those files to the directory',
     )
     .option(
       '--yes <confirmation>',

@@ -3,7 +3,7 @@
  * path at once. Other operations check only that the path contains a slash and no NUL character.
  * The shorter check is used in two cases:
  * - The znode's name is not final yet. A create validates the full path later.
- * - The znode must already exist. An invalid path then fails later, because no znode has that path.
+ * - The operation needs an existing znode. An invalid path fails later, because no znode has it.
  */
 
 import {

@@ -154,7 +154,7 @@ export class KerberosTickets {
     const leftMs = remainingMs(member);
     if (failure !== member.failure) {
       const rest = leftMs > 0 ? `. The old ticket expires in ${Math.ceil(leftMs / 1000)} s` : '';
-      this.#warn(`Cannot obtain Kerberos credentials for another member: ${failure}${rest}`);
+      this.#warn(`Cannot obtain Kerberos credentials to connect to members: ${failure}${rest}`);
     }
     member.failure = failure;
     const delayMs = leftMs > 0 ? Math.max(leftMs / 4, RETRY_MS_MIN) : RETRY_MS_MAX;

@@ -77,7 +77,7 @@ export function readTrustedEntries(bytes: Buffer, password: string): string {
   const { trusted } = readContents(bytes, password);
   if (trusted.length === 0) {
     throw new Error(
-      'it has no trusted certificate entry, and the chain of a private key is not trusted. ' +
+      'it has no trusted certificate entry (those stored with a private key do not count). ' +
         'Add the CA certificate with "keytool -importcert", or use a PEM file',
     );
   }

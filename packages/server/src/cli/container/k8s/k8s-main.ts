@@ -87,7 +87,11 @@ function addMembershipCommands(program: Command): void {
     .requiredOption('--domain <name>', 'Domain of the pods: SERVICE.NAMESPACE.svc.cluster.local')
     .option('--shrink-only', 'Remove voters but add none; use before resizing the StatefulSet')
     .option('--former-replicas <count>', 'Number of pods before scaling; 0 if unknown', count, 0)
-    .option('--members-file <file>', 'File with the former size; overrides --former-replicas', '')
+    .option(
+      '--members-file <file>',
+      'File with the former number of pods; overrides --former-replicas',
+      '',
+    )
     .option('--secure-port <port>', 'TLS client port to use if --client-port is 0', count, 2281)
     .option('--timeout <duration>', 'Time limit, such as 120 (seconds) or 30m', parseSeconds, 120)
     .action(async (flags: ScaleFlags) => (await import('./change-main.ts')).runScale(flags));
