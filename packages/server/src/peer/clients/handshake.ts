@@ -20,6 +20,7 @@ import {
 import type { ApplyResult } from '../../ops/apply-result.ts';
 import { CurrentRequest } from '../../ops/request.ts';
 import type { ServerContext } from '../context/server-context.ts';
+import { Level } from '../headroom/resource-headroom.ts';
 import type { BoundSessions } from './bound-sessions.ts';
 import type { ClientConnection } from './client-connection.ts';
 import { ConnectionThrottle } from './connection-throttle.ts';
@@ -27,6 +28,7 @@ import type { KeptClients } from './kept-clients.ts';
 import type { LocalSessions } from './local-sessions.ts';
 import type { Reading } from './reading.ts';
 import type { Requests, SessionOpener } from './requests.ts';
+import { SessionBrake } from './session-brake.ts';
 import { SessionIds } from './session-ids.ts';
 import { StrandedSessions } from './stranded-sessions.ts';
 import { WaitingClients } from './waiting-clients.ts';
@@ -57,6 +59,7 @@ export class Handshake implements SessionOpener {
   readonly #timeoutBody = new Uint8Array(TIMEOUT_BYTES);
   /** Null if connections are not throttled. */
   readonly #throttle: ConnectionThrottle | null;
+  readonly #brake = new SessionBrake();
   readonly #waiting = new WaitingClients();
   readonly #stranded = new StrandedSessions();
   /** Until this time, clients that connect while no role is serving wait for one. */
@@ -92,7 +95,7 @@ export class Handshake implements SessionOpener {
       return;
     }
     const isNew = request.sessionHi === 0 && request.sessionLo === 0;
-    if (!this.#isInTime(connection, isNew)) return;
+    if (!this.#isInTime(connection, isNew) || (isNew && !this.#hasMemory(connection))) return;
     server.stats.connectionRequestCount++;
     if (!connection.identities.some(({ scheme }) => scheme === 'x509')) {
       const isLocal = connection.remoteHost.startsWith('127.') || connection.remoteHost === '::1';
@@ -224,6 +227,21 @@ export class Handshake implements SessionOpener {
     }
     stats.connectionTokenDeficit.add(throttle.deficit);
     return true;
+  }
+
+  /** Returns false, and closes the connection, if its address may not open a session now. */
+  #hasMemory(connection: ClientConnection): boolean {
+    const { headroom, state, stats } = this.#server;
+    if (headroom.memory.level !== Level.FULL) return true;
+    const count = state.database.sessions.size + this.#locals.count;
+    if (this.#brake.admits(connection.remoteHost, count, this.#server.nowMs())) return true;
+    stats.connectionRejectedCount++;
+    const reason =
+      'memory is full, so an address may open one session a second (zabra.memoryLimit)';
+    if (this.#brake.refusedCount === 1)
+      this.#log('warn', `Closing ${connection.address}: ${reason}`);
+    connection.closeNow();
+    return false;
   }
 
   #create(connection: ClientConnection, timeoutMs: number): void {

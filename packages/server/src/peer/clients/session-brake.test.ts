@@ -1,0 +1,26 @@
+/** Tests that a client that leaks sessions cannot exhaust the memory of a full server. */
+
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { create, HeadroomFixture, MIB } from '../headroom/headroom-fixture.test-kit.ts';
+import { BRAKE_SESSIONS_MIN } from './session-brake.ts';
+
+it('admits one session a second from each address, if memory is full and sessions are many', () => {
+  const fixture = new HeadroomFixture();
+  const opens = (host: string): boolean => {
+    const client = fixture.connect(host);
+    client.handshake({ timeoutMs: 10_000 });
+    return !client.connection.destroy;
+  };
+  fixture.setLimit(4 * MIB);
+  fixture.repeat((index) => create(`/fill${index}`, 10_000));
+  fixture.pass(200);
+  assert.deepEqual(['10.0.0.2', '10.0.0.2'].map(opens), [true, true]);
+  const { sessions } = fixture.server.state.database;
+  for (let id = 1; id <= BRAKE_SESSIONS_MIN; id++) sessions.put(7, id, 600_000);
+  assert.deepEqual(['10.0.0.2', '10.0.0.2', '10.0.0.3'].map(opens), [true, false, true]);
+  fixture.pass(1000);
+  assert.ok(opens('10.0.0.2'));
+  fixture.setLimit(512 * MIB);
+  assert.deepEqual(['10.0.0.2', '10.0.0.2'].map(opens), [true, true]);
+});
