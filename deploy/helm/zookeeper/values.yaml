@@ -31,7 +31,7 @@ image:
 replicaCount: 3
 # How many pods form the ensemble at the install, at least a majority; the others then join. Until
 # the first upgrade, these pods start an empty ensemble if all of them lose their volumes.
-# Default: all pods.
+# A rollback to the first revision brings this risk back. Default: all pods.
 initialMembers: null
 # Hooks that add and remove voters. Their timeout should be shorter than Helm's.
 scaling:

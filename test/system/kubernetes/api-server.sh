@@ -121,6 +121,8 @@ says 'another first ordinal is refused' 'ordinals.start cannot change' 'upgrade 
   '--set ordinals.start=1'
 says 'data outside the volumes is refused' 'not on a volume' 'install t' \
   '--set extraConfig=dataLogDir=/var/lib/zookeeper-log'
+says 'credentials without effect are listed' 'in this chart: the credentials in auth.client' \
+  'install t --dry-run=client' '--set auth.client.clientPassword=secret'
 says 'a mounted zoo.cfg of Bitnami is refused' 'would have no effect' 'install t' \
   '--set extraVolumeMounts[0].name=c,extraVolumeMounts[0].mountPath=/opt/bitnami/zookeeper/conf'
 matches 'a restore writes to the dataDir of extraConfig' '/var/lib/zookeeper/snap' \

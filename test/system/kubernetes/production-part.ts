@@ -71,6 +71,14 @@ async function hardened(fixture: Fixture): Promise<void> {
     const user = await step.command('kubectl exec zk-0 -- id -u');
     step.same('it is user 1000', user.stdout, '1000\n');
   });
+  await fixture.transcript.step('P03a', 'the shell in a separate pod', async (step) => {
+    await step.command('kubectl exec zk-0 -- zkCli.sh create /old');
+    const image = "$(kubectl get sts/zk -o jsonpath='{..containers[0].image}')";
+    const run = `kubectl run zk-shell --rm --attach --restart=Never --image=${image}`;
+    await step.command(`${run} --command -- zkCli.sh -server zk-cs:2181 deleteall /old`);
+    const { output } = await step.command('kubectl exec zk-0 -- zkCli.sh ls /old', { code: 1 });
+    step.matches('the znode is deleted', output, /Node does not exist/);
+  });
 }
 
 async function underLoad(fixture: Fixture, pods: Pods): Promise<void> {

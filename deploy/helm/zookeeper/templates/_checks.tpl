@@ -208,7 +208,7 @@ ZOO_DATA_DIR cannot: their image overwrites it. */ -}}
 {{- end -}}
 {{- end -}}
 
-{{- /* The top-level and service values that are set and have no effect, with commas. */ -}}
+{{- /* The values that are set and have no effect, separated by commas. */ -}}
 {{- define "zookeeper.ignoredValues" -}}
 {{- $known := regexSplit "\\s+" `
   enabled global nameOverride fullnameOverride clusterDomain commonLabels commonAnnotations image
@@ -237,6 +237,26 @@ ZOO_DATA_DIR cannot: their image overwrites it. */ -}}
 {{- end -}}
 {{- if and .Values.service.loadBalancerSourceRanges (ne .Values.service.type "LoadBalancer") -}}
 {{- $found = append $found "service.loadBalancerSourceRanges (set service.type=LoadBalancer)" -}}
+{{- end -}}
+{{- range $kind := list "client" "quorum" -}}
+{{- $login := get $.Values.auth $kind | default dict -}}
+{{- if and (not $login.enabled) (or $login.existingSecret $login.clientPassword $login.learnerPassword $login.serverPasswords) -}}
+{{- $found = append $found (printf "the credentials in auth.%s (set auth.%s.enabled)" $kind $kind) -}}
+{{- end -}}
+{{- end -}}
+{{- if and (eq (toString .Values.allowAnonymousLogin) "false") (eq (toString (.Values.auth.client).required) "false") -}}
+{{- $found = append $found "allowAnonymousLogin (set auth.client.required)" -}}
+{{- end -}}
+{{- with .Values.tls -}}
+{{- if and (not (.client).enabled) (not (.quorum).enabled) (or .existingSecret (.certManager).create) -}}
+{{- $found = append $found "the certificate in tls (set tls.client.enabled or tls.quorum.enabled)" -}}
+{{- end -}}
+{{- end -}}
+{{- range $key, $value := omit ((.Values.metrics).serviceMonitor | default dict) "enabled" "interval" "additionalLabels" -}}
+{{- if $value }}{{ $found = append $found (print "metrics.serviceMonitor." $key) }}{{ end -}}
+{{- end -}}
+{{- range $key, $value := omit .Values.persistence "enabled" "storageClass" "accessModes" "size" "annotations" "labels" "selector" "existingClaim" "layout" "dataLogDir" -}}
+{{- if $value }}{{ $found = append $found (print "persistence." $key) }}{{ end -}}
 {{- end -}}
 {{- join ", " $found -}}
 {{- end -}}

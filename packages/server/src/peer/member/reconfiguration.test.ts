@@ -87,7 +87,7 @@ describe('a follower that receives a proposed configuration', () => {
     assert.deepEqual(stored(fixture), []);
     const { role, configVersion, lastProcessedZxid } = fixture.peer.status();
     assert.deepEqual([role, configVersion, lastProcessedZxid], ['follower', 0, z(1, 1)]);
-    assert.match(fixture.says().join('\n'), /Configuration 0x100000001: Ignored/);
+    assert.match(fixture.says().join('\n'), /Configuration 0x100000001: not applied/);
   });
 });
 
