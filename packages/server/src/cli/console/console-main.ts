@@ -1,6 +1,7 @@
 /** `zabra console`: serves the web console for an ensemble until it is interrupted. */
 
 import process from 'node:process';
+import v8 from 'node:v8';
 import type { Command } from 'commander';
 import { startConsole } from '../../console/console-server.ts';
 import { ADMIN_PORT_DEFAULT } from '../status/status-main.ts';
@@ -53,6 +54,8 @@ export function consoleCommand(): Command {
 
 async function run(servers: string, flags: ConsoleFlags): Promise<void> {
   const options = consoleOptions(servers, flags);
+  // By default, garbage from long child lists may grow to several times the live heap.
+  v8.setFlagsFromString('--heap-growing-percent=50');
   const running = await startConsole(options).catch((error: NodeJS.ErrnoException) => {
     if (error.syscall !== 'listen' && error.syscall !== 'getaddrinfo') throw error;
     process.exitCode = EXIT_FAILED;
