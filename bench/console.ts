@@ -59,24 +59,27 @@ async function measureLatency(ensemble: TestEnsemble, running: ConsoleProcess) {
     return load.latenciesMs;
   };
   // Alternating after each slice exposes both sides to the same changes in the machine's speed.
-  const runRound = async (): Promise<[number, number]> => {
+  const runRound = async (): Promise<number[][][]> => {
     const [without, withConsole]: [number[][], number[][]] = [[], []];
     for (let slice = 0; slice < SLICES_PER_ROUND; slice++) {
       without.push(await latenciesOf(slice, false));
       withConsole.push(await latenciesOf(slice, true));
     }
-    return [quantile(without.flat(), 0.99), quantile(withConsole.flat(), 0.99)];
+    return [without, withConsole];
   };
   await runRound();
   // Both would run on other machines. Here they get only the CPU time that nothing else wants.
   for (const pid of values.shared ? [] : [running.pid, visitor.pid]) {
     execFileSync('chrt', ['--idle', '--all-tasks', '--pid', '0', String(pid)]);
   }
-  const pairs: [number, number][] = [];
-  for (let round = 0; round < rounds; round++) pairs.push(await runRound());
+  const samples: number[][][][] = [];
+  for (let round = 0; round < rounds; round++) samples.push(await runRound());
   visitor.kill();
   load.stop();
   await sending;
+  // Sorting while the load runs would stall it, and add to the latencies of the next slice.
+  const p99Of = (slices: number[][] = []): number => quantile(slices.flat(), 0.99);
+  const pairs = samples.map(([without, open]) => [p99Of(without), p99Of(open)] as const);
   const ratios = pairs.map(([without, withConsole]) => withConsole / without);
   const interval = medianInterval(ratios).map((bound) => bound.toFixed(2));
   const ratio = median(ratios).toFixed(2);
