@@ -168,7 +168,7 @@ describe('Kerberos in the shell and the tools', () => {
 
     it(`${kind}: a ticket for another service is refused`, async () => {
       const other = login(keytab(), '-Dzookeeper.sasl.client.username=other');
-      const says = /refused the SASL login.*Kerberos as "other\/localhost@TEST\.LOCAL"/;
+      const says = /refused the SASL login.*principal is "other\/localhost@TEST\.LOCAL"/;
       await shell(portOf(kind), other, 'ls', '/').ends(1, says);
     });
 
