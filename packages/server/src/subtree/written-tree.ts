@@ -42,13 +42,13 @@ export class WrittenTree implements TreeSource {
 
   /** Whether an added entry is the sequence counter of a znode that has its own entry. */
   isCounterOfListed(path: string): boolean {
-    if (path.length <= 1 || !path.endsWith('/')) return false;
+    if (!isCounterPath(path)) return false;
     return this.#index.get(this.#index.find(path.slice(0, -1), true), Field.RECORD_BYTES) > 0;
   }
 
   /** Returns what is wrong with the entry, or null. */
   add(path: string, value: Value): string | null {
-    const isCounter = path.length > 1 && path.endsWith('/');
+    const isCounter = isCounterPath(path);
     const reason = validatePath(isCounter ? path.slice(0, -1) : path);
     if (reason !== null) return `"${path}" is not a path: ${reason}`;
     const index = this.#index;
@@ -156,4 +156,9 @@ export function withOpenAcls(subtree: Subtree): Subtree {
   const read: TreeSource['read'] = async (paths) => (await tree.read(paths)).map(open);
   const bytesOf = (path: string): number => tree.bytesOf(path);
   return { tree: { hasSystemZnode: false, read, bytesOf, close: () => tree.close() }, root };
+}
+
+/** An entry such as `/a/` holds the sequence counter of `/a`. */
+function isCounterPath(path: string): boolean {
+  return path.length > 1 && path.endsWith('/');
 }
