@@ -36,7 +36,7 @@ const WATCH_SHARE = 1 / 8;
 const WATCH_MARGIN = 1 / 20;
 /** Of the capacity. Removing fewer watches would not save a member. */
 const SHED_WATCHES_PART = 1 / 16;
-/** How long a member may delay large writes while it finishes its purge. */
+/** How long a member may delay writes while it finishes its purge. */
 const PURGE_WAIT_MS = 60_000;
 /** Of the disk's reserve: what large writes that fail may use. */
 const FAILED_PART = 1 / 8;
@@ -135,7 +135,7 @@ export class Headroom {
     return this.#hasAutopurge && this.#nowMs < this.#growthRefusedMs + PURGE_WAIT_MS;
   }
 
-  /** Whether this disk is filling up for good, and so presumably are those of the other members. */
+  /** Whether the disk is low and no purge will free it. Other members are probably low too. */
   get isDiskRunningOut(): boolean {
     return !this.#hasAutopurge && this.disk.level !== Level.AMPLE;
   }

@@ -89,7 +89,7 @@ export class MemoryHeadroom extends ResourceHeadroom {
     return this.headroomBytes > (-this.limitBytes * RESERVE_PART) / 2;
   }
 
-  /** More is in use than requests may take from the reserve. */
+  /** Memory use exceeds the capacity by more than one and a half times the reserve. */
   get isFarOver(): boolean {
     return this.headroomBytes < -1.5 * this.limitBytes * RESERVE_PART;
   }

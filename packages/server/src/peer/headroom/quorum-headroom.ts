@@ -2,7 +2,8 @@
  * Decides, on the leader, which kinds of write requests the ensemble refuses for lack of memory or
  * disk space (ADR 33). `Demand` lists the kinds. A write is accepted only if both the leader and a
  * quorum of members have room for it. Some members, such as Apache servers, do not report their
- * capacity. The leader assumes that these members have enough.
+ * capacity. The leader assumes that these members have enough. When space is scarce, a single
+ * follower with a full disk can also make the leader refuse writes.
  */
 
 import { Demand } from '../../ops/demand.ts';
