@@ -26,6 +26,7 @@ import { ConnectionThrottle } from './connection-throttle.ts';
 import type { KeptClients } from './kept-clients.ts';
 import type { LocalSessions } from './local-sessions.ts';
 import type { Reading } from './reading.ts';
+import { RenewalWindow } from './renewal-window.ts';
 import type { Requests, SessionOpener } from './requests.ts';
 import { isLoopback, SessionBrake } from './session-brake.ts';
 import { SessionIds } from './session-ids.ts';
@@ -62,6 +63,7 @@ export class Handshake implements SessionOpener {
   readonly #brake: SessionBrake;
   #brakeLogAtMs = 0;
   readonly #waiting = new WaitingClients();
+  readonly #renewals = new RenewalWindow((who, request) => this.#start(who, request));
   readonly #stranded = new StrandedSessions();
   /** Until this time, clients that connect while no role is serving wait for one. */
   #waitUntilMs = 0;
@@ -87,6 +89,23 @@ export class Handshake implements SessionOpener {
   }
 
   onConnectRequest(connection: ClientConnection, request: ConnectRequest): void {
+    const nowMs = this.#server.nowMs();
+    if (request.sessionHi === 0 && request.sessionLo === 0) this.#start(connection, request);
+    else if (!this.#renewals.offer(connection, request, this.#timeoutOf(request), nowMs))
+      this.#pause(connection);
+  }
+
+  #timeoutOf({ timeoutMs }: ConnectRequest): number {
+    const { minSessionTimeoutMs, maxSessionTimeoutMs } = this.#server.config;
+    return Math.min(Math.max(timeoutMs, minSessionTimeoutMs), maxSessionTimeoutMs);
+  }
+
+  #pause(connection: ClientConnection): void {
+    connection.pauseReading = true;
+    this.#server.ready.touch(connection);
+  }
+
+  #start(connection: ClientConnection, request: ConnectRequest): void {
     const server = this.#server;
     const { order } = this.#requests;
     if (order === null || this.#kept.isHeld) {
@@ -108,19 +127,14 @@ export class Handshake implements SessionOpener {
       connection.closeNow();
       return;
     }
-    const { minSessionTimeoutMs, maxSessionTimeoutMs } = server.config;
-    const timeoutMs = Math.min(
-      Math.max(request.timeoutMs, minSessionTimeoutMs),
-      maxSessionTimeoutMs,
-    );
+    const timeoutMs = this.#timeoutOf(request);
     connection.saysReadOnly = request.readOnly !== null;
     if (this.#isAhead(request.lastZxidSeen, order.isReadOnly)) {
       this.#turnAway(connection, request, !isNew && order.isAlone, timeoutMs);
       return;
     }
     connection.state = 'connecting';
-    connection.pauseReading = true;
-    this.#server.ready.touch(connection);
+    this.#pause(connection);
     const { sessionHi, sessionLo } = request;
     if (isNew) this.#create(connection, timeoutMs);
     else this.#renew(connection, sessionHi, sessionLo, request.password, timeoutMs);
@@ -133,10 +147,11 @@ export class Handshake implements SessionOpener {
 
   /** Called every turn. Resumes waiting clients once a role serves or their wait times out. */
   tick(): void {
+    if (this.#renewals.tick(this.#server.nowMs())) this.#server.ready.wantsTurn = true;
     const { isHeld, isFinal } = this.#kept;
     if (this.#waiting.count === 0 || (isHeld && !isFinal)) return;
     if (this.#requests.order === null && this.#server.nowMs() < this.#waitUntilMs) return;
-    this.#waiting.release((who, request) => this.onConnectRequest(who, request));
+    this.#waiting.release((who, request) => this.#start(who, request));
   }
 
   /** The createSession transaction of a connection that waits for it was applied. */
@@ -207,8 +222,7 @@ export class Handshake implements SessionOpener {
   #letsWait(connection: ClientConnection, request: ConnectRequest): boolean {
     const { isHeld, isFinal } = this.#kept;
     if (isFinal || (!isHeld && this.#server.nowMs() >= this.#waitUntilMs)) return false;
-    connection.pauseReading = true;
-    this.#server.ready.touch(connection);
+    this.#pause(connection);
     this.#waiting.add(connection, request);
     return true;
   }

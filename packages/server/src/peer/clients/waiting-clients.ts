@@ -13,6 +13,17 @@ interface Waiting {
   readonly request: ConnectRequest;
 }
 
+/** A request refers to the read buffer, so it must be copied to be kept. */
+export function copyRequest(request: ConnectRequest): ConnectRequest {
+  const { password } = request;
+  return { ...request, password: password && copyBytes(password, 0, password.length) };
+}
+
+/** False once the connection has been closed. */
+export function isWaiting(connection: ClientConnection): boolean {
+  return connection.state === 'new' && !connection.destroy;
+}
+
 export class WaitingClients {
   #waiting: Waiting[] = [];
 
@@ -22,9 +33,7 @@ export class WaitingClients {
 
   /** The request's bytes are copied. */
   add(connection: ClientConnection, request: ConnectRequest): void {
-    const { password } = request;
-    const copied = password === null ? null : copyBytes(password, 0, password.length);
-    this.#waiting.push({ connection, request: { ...request, password: copied } });
+    this.#waiting.push({ connection, request: copyRequest(request) });
   }
 
   /** Visits the connections that are still open, in arrival order. */
@@ -32,7 +41,7 @@ export class WaitingClients {
     const waiting = this.#waiting;
     this.#waiting = [];
     for (const { connection, request } of waiting) {
-      if (connection.state === 'new' && !connection.destroy) visit(connection, request);
+      if (isWaiting(connection)) visit(connection, request);
     }
   }
 }
