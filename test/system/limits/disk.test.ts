@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { it } from 'node:test';
 import { promisify } from 'node:util';
@@ -66,6 +66,24 @@ it('L2: a full disk refuses growth without logging it, until deleteall frees spa
     }
   });
 });
+
+it('a leader whose disk is filled by another program transfers leadership', () =>
+  TestEnsemble.run({ kinds: ['zabra', 'zabra', 'zabra'], extra: PATIENT }, async (ensemble) => {
+    for (const server of ensemble.servers) onSmallDisk(server);
+    await ensemble.start();
+    const leader = await ensemble.leader();
+    const client = await connectTo(leader);
+    try {
+      const directory = `/proc/${leader.pid}/root${dirname(leader.configFile)}/data/version-2`;
+      writeFileSync(join(directory, 'unrelated'), new Uint8Array(61 << 20));
+      await waitFor('a refusal', 10_000, () => leader.log().includes('Refusing writes that grow'));
+      await waitFor('a write', 30_000, () => isAccepted(client.create('/again', 'x')));
+      assert.notEqual(await ensemble.leader(), leader);
+      assert.ok(leader.running);
+    } finally {
+      client.abandon();
+    }
+  }));
 
 function alone(name: string, extra: string[], use: (client: ZooKeeperClient) => Promise<void>) {
   it(name, () =>

@@ -23,6 +23,8 @@ export interface Electorate {
 }
 
 export class QuorumHeadroom {
+  /** While the leader is full: a follower that could accept all writes as leader, or null. */
+  successorSid: number | null = null;
   readonly #own: Headroom;
   readonly #electorate: Electorate;
   /** The running cost at which each follower's reported slack is used up. */
@@ -74,6 +76,18 @@ export class QuorumHeadroom {
     if (own.ownRefusals !== 0) short.push(this.#electorate.sid);
     const who = `memory or disk is full on server ${short.sort((a, b) => a - b).join(', ')}`;
     own.decide(refusals, costMax, who);
+    this.successorSid = own.ownRefusals === 0 ? null : this.#successorOf(followers);
+  }
+
+  /** The voter with the most room, if the followers that have reported room form a quorum. */
+  #successorOf(followers: readonly LearnerHandler[]): number | null {
+    const { verifiers } = this.#electorate;
+    const sids = followers
+      .filter((follower) => this.#costsMax.has(follower) && follower.headroom.refusals === 0)
+      .sort((a, b) => b.headroom.slackBytes - a.headroom.slackBytes)
+      .map(({ sid }) => sid);
+    if (!hasQuorumOfAll(verifiers, (sid) => sids.includes(sid))) return null;
+    return sids.find((sid) => verifiers.every((verifier) => verifier.weightOf(sid) > 0)) ?? null;
   }
 
   /** The highest cost that a quorum can take. */

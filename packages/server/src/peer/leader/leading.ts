@@ -19,6 +19,7 @@ import type {
   SnapshotStream,
   SyncKind,
 } from '../../zab/zab-host.ts';
+import { FullLeader } from '../headroom/full-leader.ts';
 import { QuorumHeadroom } from '../headroom/quorum-headroom.ts';
 import { Level } from '../headroom/resource-headroom.ts';
 import type { Campaign } from '../member/campaign.ts';
@@ -41,6 +42,12 @@ export class Leading extends RoleHost implements LeaderHost {
   #syncedZxid: number;
   #syncedAtMs: number;
   readonly #headroom = new QuorumHeadroom(this.server.headroom, this);
+  readonly #fullLeader = new FullLeader({
+    disk: this.server.headroom.disk,
+    quorum: this.#headroom,
+    log: (level, source, message) => this.log(level, source, message),
+    handOver: (sid) => this.leader.handOver(sid),
+  });
 
   constructor(parts: MemberContext, campaign: Campaign, onLeft: (reason: string) => void) {
     super(parts, campaign, onLeft, parts.membership.sid);
@@ -228,7 +235,10 @@ export class Leading extends RoleHost implements LeaderHost {
 
   tick(): void {
     this.leader.tick();
-    if (this.order !== null) this.#headroom.tick(this.leader.handlers);
+    if (this.order !== null) {
+      this.#headroom.tick(this.leader.handlers);
+      this.#fullLeader.tick(this.nowMs());
+    }
     this.order?.tick();
     this.#watchDisk();
   }
