@@ -117,7 +117,7 @@ export function partCountOf(database: Database, { opcode, buffer, start, end }: 
 /** What a write may take in memory beyond its own bytes, until it is applied. */
 export function hiddenBytesOf(database: Database, request: OpRequest): number {
   const { opcode, buffer, start, end } = request;
-  if (opcode === OpCode.closeSession) return closeBytesOf(database, request);
+  if (opcode === OpCode.closeSession) return sessionBytesOf(database, request);
   if (opcode !== OpCode.multi && opcode !== OpCode.removeRecursive) return 0;
   const reader = new JuteReader(end - start).reset(buffer, start, end);
   const tally = new Tally(database, null, reader, null);
@@ -130,11 +130,11 @@ export function hiddenBytesOf(database: Database, request: OpRequest): number {
   return partBytes + 2 * txnBytesMax + count * PENDING_ZNODE_BYTES;
 }
 
-function closeBytesOf({ tree, options }: Database, { sessionHi, sessionLo }: OpRequest): number {
+function sessionBytesOf({ tree, options }: Database, { sessionHi, sessionLo }: OpRequest): number {
   const count = tree.ephemeralCount(sessionHi, sessionLo);
-  let pathBytes = 0;
-  if (count > RECORDED_EPHEMERALS_MAX) pathBytes = options.txnBytesMax ?? JUTE_BYTES_MAX_DEFAULT;
-  else for (const path of tree.ephemeralsOf(sessionHi, sessionLo)) pathBytes += path.length;
+  const { txnBytesMax = JUTE_BYTES_MAX_DEFAULT } = options;
+  const pathBytes =
+    count > RECORDED_EPHEMERALS_MAX ? txnBytesMax : tree.ephemeralPathBytes(sessionHi, sessionLo);
   return 2 * pathBytes + count * PENDING_ZNODE_BYTES;
 }
 

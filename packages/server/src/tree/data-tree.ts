@@ -268,6 +268,14 @@ export class DataTree {
     return this.#owned.ephemerals.keys();
   }
 
+  ephemeralPathBytes(ownerHi: number, ownerLo: number): number {
+    let bytes = 0;
+    this.#owned.ephemerals.get(ownerHi, ownerLo)?.forEach((ref) => {
+      bytes += this.nodes.pathLength(ref);
+    });
+    return bytes;
+  }
+
   get totalEphemeralCount(): number {
     return this.#owned.ephemeralCount;
   }

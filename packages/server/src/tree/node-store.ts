@@ -127,6 +127,11 @@ export class NodeStore {
     return ref === this.#root ? '/' : this.#records.pathFrom(ref, 0);
   }
 
+  /** In bytes; 0 for the root. */
+  pathLength(ref: number): number {
+    return this.#records.pathBytes(ref);
+  }
+
   /** The length of the last path component. Not valid for the root. */
   nameBytes(ref: number): number {
     return this.#records.pathBytes(ref) - this.#records.pathBytes(this.parent(ref)) - 1;

@@ -5,7 +5,7 @@ import { it } from 'node:test';
 import { CreateMode, OpCode } from '@zabra/protocol';
 import { create, HeadroomFixture, MIB, multi } from './headroom-fixture.test-kit.ts';
 
-for (const how of ['expire', 'disconnect']) {
+for (const how of ['expire', 'disconnect', 'are unknown to a new leader']) {
   it(`bounds the closes in flight when twenty large sessions ${how}`, () => {
     const fixture = new HeadroomFixture();
     const { stats, state } = fixture.server;
@@ -19,7 +19,13 @@ for (const how of ['expire', 'disconnect']) {
     const before = stats.proposalCount;
     fixture.disk.isLogStuck = true;
     if (how === 'expire') fixture.pass(8000);
-    else for (const client of clients) client.request(1, OpCode.closeSession);
+    else if (how === 'disconnect') {
+      for (const client of clients) client.request(1, OpCode.closeSession);
+    } else {
+      fixture.endRole();
+      state.database.sessions.clear();
+      fixture.serve();
+    }
     fixture.run();
     const count = stats.proposalCount - before;
     assert.ok(count > 0 && count <= 3, `${count} closes are in flight`);

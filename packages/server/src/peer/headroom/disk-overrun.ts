@@ -2,7 +2,8 @@
  * Decides when a follower disconnects from its leader to replace its transaction log with a
  * snapshot (ADR 33). It must not do so while the quorum depends on it. In that case, the leader
  * refuses writes as soon as the follower reports a full disk. The follower therefore leaves only
- * if the leader has kept sending writes for a while after that report.
+ * if the leader has kept sending writes for a while after that report, or if its disk reserve is
+ * almost used up.
  */
 
 import { Demand } from '../../ops/demand.ts';

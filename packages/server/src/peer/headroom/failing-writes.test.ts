@@ -68,6 +68,10 @@ it('limits failing reconfigurations of all connections together', () => {
   assert.deepEqual(results.slice(20), Array(10).fill(REFUSED));
   fixture.pass(1000);
   assert.equal(fixture.ask(reconfig), results[0]);
+  // The retries of that connection leave room for the first attempt of another.
+  fixture.pass(1000);
+  assert.deepEqual([fixture.ask(reconfig), fixture.ask(reconfig)], [results[0], REFUSED]);
+  assert.equal(fixture.ask(reconfig, fixture.client()), results[0]);
 });
 
 it('does not count a logged refusal against the deletes of a client', () => {

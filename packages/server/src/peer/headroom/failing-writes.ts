@@ -26,7 +26,7 @@ export class FailingWrites {
   /** The log space that all failures took, at most. The owner resets it when the disk has room. */
   totalBytes = 0;
   readonly #byConnection = new WeakMap<object, Failures>();
-  #nextReconfigMs = 0;
+  readonly #nextReconfigMs = { failing: 0, other: 0 };
 
   onOutcome(connection: object, isOk: boolean, requestBytes: number, nowMs: number): void {
     const failures = this.#byConnection.get(connection);
@@ -47,10 +47,14 @@ export class FailingWrites {
     return nowMs >= nextTryMs;
   }
 
-  /** One per second for all connections together, so that reconnecting gains nothing. */
-  admitsReconfig(nowMs: number): boolean {
-    if (nowMs < this.#nextReconfigMs) return false;
-    this.#nextReconfigMs = nowMs + RETRY_MS;
+  /**
+   * Connections whose last write failed share one reconfiguration per second, so that their retries
+   * do not block the operator. The others share a second one, which limits clients that reconnect.
+   */
+  admitsReconfig(connection: object, nowMs: number): boolean {
+    const group = (this.#byConnection.get(connection)?.count ?? 0) > 0 ? 'failing' : 'other';
+    if (nowMs < this.#nextReconfigMs[group]) return false;
+    this.#nextReconfigMs[group] = nowMs + RETRY_MS;
     return true;
   }
 

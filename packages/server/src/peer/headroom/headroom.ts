@@ -277,7 +277,7 @@ export class Headroom {
     const failing = this.#failingWrites;
     // Deletes and reconfigurations may use the last of the disk, so their failures are limited.
     if (failing.totalBytes > this.disk.reserveBytes * FAILED_PART) {
-      if (opcode === OpCode.reconfig) return !failing.admitsReconfig(this.#nowMs);
+      if (opcode === OpCode.reconfig) return !failing.admitsReconfig(connection, this.#nowMs);
       const isDeletion = demandOf(this.#database, request, null) === Demand.DELETION;
       if (isDeletion) return !this.#dryRun.succeeds(request);
     }

@@ -71,6 +71,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
   /** The memory that this server's own closes take until `#lastCloseZxid` is applied. */
   #closingBytes = 0;
   #lastCloseZxid = 0;
+  readonly #deadOwners = new RingQueue<readonly [hi: number, lo: number]>();
   readonly #isClosingMany = (): boolean => this.#closingBytes > CLOSING_BYTES_MAX;
   #isOver = false;
   #isPaused = false;
@@ -189,6 +190,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     if (this.#isPaused) return;
     this.#reaper.tick();
     this.#expireSessions();
+    this.#closeNextOwners();
   }
 
   /**
@@ -221,9 +223,16 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
 
   /** Deletes ephemerals of unknown sessions by transactions, as if the sessions had expired. */
   closeDeadOwners(): void {
-    const owners: [hi: number, lo: number][] = [];
-    this.#server.state.forEachDeadOwner((hi, lo) => owners.push([hi, lo]));
-    for (const [hi, lo] of owners) this.#closeSession(hi, lo);
+    this.#server.state.forEachDeadOwner((hi, lo) => this.#deadOwners.push([hi, lo]));
+    this.#closeNextOwners();
+  }
+
+  #closeNextOwners(): void {
+    while (!this.#isClosingMany()) {
+      const owner = this.#deadOwners.shift();
+      if (owner === undefined) return;
+      this.#closeSession(...owner);
+    }
   }
 
   /** The next proposal of this term is committed. */
