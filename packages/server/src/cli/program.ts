@@ -243,8 +243,8 @@ function addRepairs(program: Command): void {
     )
     .option(
       '--kept <directory>',
-      'A server keeps a copy of its data when a leader replaces it with conflicting data. ' +
-        'Export that copy to <directory> instead of rebuilding the ensemble',
+      'Only extract the zabra.kept.* files into <directory>. They contain old data that this ' +
+        "server set aside because it conflicted with the leader's",
     )
     .option(
       '--yes <confirmation>',
