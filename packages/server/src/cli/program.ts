@@ -138,11 +138,11 @@ function addServers(program: Command): void {
     .description('Run a local ensemble and show its state. Ctrl-C stops it and keeps its data.')
     .option(
       '--base-port <port>',
-      'Client port of the first server; the other servers use the next ports. Each server also ' +
-        'uses its client port + 100 (quorum), + 200 (election) and + 1000 (health checks)',
+      'Client port of the first server; the other servers use consecutive ports. A server with ' +
+        'client port P also uses P+100 (quorum), P+200 (election) and P+1000 (health checks)',
       '2181',
     )
-    .option('--data <directory>', 'Directory for data and logs', './data')
+    .option('--data <directory>', "Directory for the servers' files", './data')
     .option('--servers <count>', 'Number of servers', '3')
     .option('--no-console', 'Do not start the web console (its port is --base-port + 1100)')
     .action(async (options: EnsembleOptions) => {
@@ -200,8 +200,8 @@ function addOperations(program: Command): void {
 function addRepairs(program: Command): void {
   const doctor = program
     .command('doctor')
-    .summary('Check a configuration and its data')
-    .description('Check whether Zabra can run with a zoo.cfg and its data. Nothing is changed.')
+    .summary("Check a server's configuration and data")
+    .description('Check whether Zabra can run with a zoo.cfg and its data, without changing them')
     .usage('[--json] [--stopped] [-Dname=value ...] <zoo.cfg>')
     .argument('<arguments...>')
     .option('--json', 'Print JSON')
@@ -216,21 +216,21 @@ function addRepairs(program: Command): void {
     .command('recover')
     .summary('Recover from the permanent loss of a quorum')
     .description(
-      'Rebuild an ensemble after most of its members are lost or damaged. Stop a surviving ' +
-        'server, and pass its zoo.cfg. The command prints a plan, and asks before applying it.',
+      'Rebuild an ensemble after most of its members are lost or damaged. Stop one surviving ' +
+        'server and pass its zoo.cfg. The command shows its plan and asks you to confirm.',
     )
     .usage('[options] [-Dname=value ...] <zoo.cfg>')
     .argument('[arguments...]')
     .addOption(
       repeated(
         '--merge [location]',
-        "Repair this server's data by combining its intact files with those in another " +
-          "member's data directory or a backup. May be repeated. Without a location, rebuild " +
-          "the data from this server's intact files alone",
+        "Repair this server's damaged data, filling the gaps from a backup or another member's " +
+          "data directory; may be repeated. If you omit the location, only this server's own " +
+          'files are used',
       ).preset(''),
     )
     .option('--accept-loss', 'With --merge, continue even if transactions may be lost')
-    .option('--keep <ids>', 'Server IDs that stay in the ensemble (default: only this server)')
+    .option('--keep <ids>', 'IDs of the members to keep, such as 1,3 (default: only this server)')
     .addOption(repeated('--add <line>', 'Add a member, given as a server.N line; may be repeated'))
     .option(
       '--epoch <number>',
@@ -238,17 +238,17 @@ function addRepairs(program: Command): void {
     )
     .option(
       '--backup <directory>',
-      'New directory for a safety copy of the current files (default: before-recovery-ZXID in ' +
-        'dataDir)',
+      "Copy the server's files to this new directory before changing them (default: " +
+        'dataDir/before-recovery-ZXID)',
     )
     .option(
       '--kept <directory>',
-      'Only extract the zabra.kept.* files into <directory>. They contain old data that this ' +
-        "server set aside because it conflicted with the leader's",
+      'Export the zabra.kept.* files to <directory> and exit without recovering. These files ' +
+        "hold data that this server set aside because it conflicted with the leader's data",
     )
     .option(
       '--yes <confirmation>',
-      'Apply the plan without asking. To get the confirmation code, first run without --yes',
+      'Skip the prompt by passing the confirmation code. Run without --yes first to see the code',
     )
     .allowUnknownOption()
     .action(async (args: string[], options: RecoverCommandOptions) => {
@@ -271,9 +271,9 @@ function addFileTools(program: Command): void {
     .usage('txn-log | snapshot | snapshot-summary | snapshot-comparer [arguments]')
     .action(async (args: string[]) => (await import('./toolkits/tools-main.ts')).runTool(args));
   const cleanup =
-    'Delete old snapshots and transaction logs, like zkCleanup.sh. -n is the number of ' +
-    'snapshots to keep, at least 3. Name the directories, or use --config to read them from a ' +
-    'zoo.cfg.';
+    'Delete old snapshots and transaction logs, like zkCleanup.sh. -n is the number of snapshots ' +
+    'to keep, at least 3. Pass the data directories as arguments, or use --config to read their ' +
+    'paths from a zoo.cfg.';
   passThrough(program, 'cleanup', cleanup)
     .summary('Delete old snapshots and logs, like zkCleanup.sh')
     .usage('[--config zoo.cfg] [dataLogDir [snapDir]] -n count')
@@ -284,8 +284,8 @@ function addOthers(program: Command): void {
   const sim = program
     .command('sim')
     .summary('Simulate ensembles under injected faults')
-    .description('Simulate ensembles under injected faults. The same seed repeats a run exactly.')
-    .requiredOption('--seed <number>', 'Random seed of the first simulation')
+    .description('Test Zabra by simulating ensembles with random, reproducible faults')
+    .requiredOption('--seed <number>', 'Random seed; the same seed repeats a run exactly')
     .option('--count <number>', 'Number of simulations to run, with consecutive seeds', '1')
     .option('--damage', 'Also corrupt files on the simulated disks')
     .option('--trace', 'Print every event')

@@ -123,8 +123,8 @@ export class EnsembleView {
 function parseConfig(data: Uint8Array | null): EnsembleConfig {
   const text = Buffer.from(data ?? []).toString();
   if (!text.includes('server.')) {
-    const remedy = 'add server.N lines to zoo.cfg. To back it up, pass its zoo.cfg or dataDir';
-    throw new Error(`This server is standalone and has no member list: ${remedy}`);
+    const remedy = 'If you only need a backup, pass its zoo.cfg or dataDir instead of its address';
+    throw new Error(`This server is standalone: add server.N lines to its zoo.cfg. ${remedy}`);
   }
   const { config, error } = parseEnsembleText(text);
   if (config === null) throw new Error(`Cannot read the members from /zookeeper/config: ${error}`);

@@ -22,7 +22,7 @@ const EXIT_BAD = 1;
 export function checkCommand(): Command {
   const program = newCommand(
     'zabra check',
-    'Check whether this machine is fast enough for a server',
+    'Check whether this machine is fast enough to run a server',
   ).helpCommand('help [command]', 'Show help for a command');
   withSession(program.command('perf [servers...]'))
     .summary('Measure disk sync time, CPU load and latency to servers')

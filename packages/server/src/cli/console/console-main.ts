@@ -13,16 +13,15 @@ import { addressText, type ConsoleFlags, consoleOptions } from './console-option
 export function consoleCommand(): Command {
   const program = newCommand(
     'zabra console',
-    'Serve a web console with the members, znodes, clients and history of an ensemble',
+    'Serve a web console that shows the members, znodes, clients and history of an ensemble',
   )
     .exitOverride(exitAfterUsage)
     .argument('[servers]', 'One or more members, as host:port,host:port', '127.0.0.1:2181')
     .option('--allow-edits', 'Let visitors edit znodes, subject to the ACL of each znode')
     .option(
       '--history <location>',
-      'Show past changes to znodes. They are read from the transaction logs at this location: ' +
-        'a server\'s data directory or zoo.cfg, or a backup made with "zabra snapshot save ' +
-        '--schedule"',
+      "Show past changes to znodes by reading transaction logs. <location> is a server's data " +
+        'directory, its zoo.cfg, or a backup made with "zabra snapshot save --schedule"',
     )
     .addOption(
       repeated(
@@ -34,15 +33,15 @@ export function consoleCommand(): Command {
     .addOption(
       repeated(
         '--admin <scheme:id>',
-        'User who may see session IDs, which are hidden to prevent session hijacking. Give ' +
-          'sasl:USER or digest:USER:HASH; may be repeated',
+        'Let this user (sasl:USER or digest:USER:HASH) see session IDs; may be repeated. The ' +
+          'console normally hides the IDs to prevent session hijacking',
       ),
     )
     .option('--listen <host:port>', 'Listen address; port 0 selects a free port', '127.0.0.1:2180')
     .option('--url <url>', 'Public URL of the console, if visitors connect from other machines')
     .option('--tls-cert <file>', 'Serve HTTPS with this PEM certificate chain')
     .option('--tls-key <file>', 'PEM private key of --tls-cert')
-    .option('--behind-proxy', 'Allow plain HTTP on any address; use only behind a TLS proxy')
+    .option('--behind-proxy', 'Allow remote access over plain HTTP; use only behind a TLS proxy')
     .option(
       '--token-file <file>',
       'File with the access token that visitors need to open the console (default: a random ' +
@@ -60,7 +59,7 @@ export function consoleCommand(): Command {
   return withExamples(
     withSession(program),
     ['zabra console zk1:2181', 'zabra console --allow-edits --history /backups/zk zk1:2181'],
-    'The console uses --auth only to find the members. Visitors sign in with their own logins.',
+    '--auth is used only to discover the members. Visitors sign in with their own credentials.',
   );
 }
 

@@ -51,7 +51,7 @@ export function snapshotCommand(): Command {
   withMoment(program.command('verify <backup>'))
     .summary('Check a backup for damage')
     .description(
-      'Check a backup for damage. With --at, check only the files needed to restore that point.',
+      'Check a backup for damage. With --at, check only the files needed for that point in time.',
     )
     .action((backup: string, flags: Typed<Wanted>) => run(() => verify(backup, withParsed(flags))));
   withCounters(withMoment(withSession(program.command('restore <backup> <to>'))))
@@ -65,8 +65,8 @@ export function snapshotCommand(): Command {
     )
     .option(
       '--epoch <number>',
-      'Leader epoch after an offline restore; must be the same on all members (default: above ' +
-        'all known epochs)',
+      'Leader epoch to set in an offline restore. Use the same value for every member (default: ' +
+        'higher than all known epochs)',
       parseCount,
     )
     .option(
@@ -76,8 +76,8 @@ export function snapshotCommand(): Command {
     )
     .option(
       '--yes',
-      'Apply an online restore instead of previewing it. Znodes under <to> that are not in the ' +
-        'backup are deleted',
+      'Confirm an online restore, which also deletes znodes under <to> that are not in the ' +
+        'backup. Without --yes, the changes are only shown',
     )
     .action((from: string, to: string, flags: Typed<RestoreFlags>) =>
       run(() => restore(from, to, withParsed(flags))),
@@ -107,7 +107,7 @@ function addSave(program: Command): void {
     )
     .option(
       '--id <id>',
-      'Server ID of the observer that this command starts to fetch the data (default: random)',
+      'Server ID to use when connecting to the ensemble as an observer (default: random)',
       parseCount,
     )
     .option(
@@ -131,13 +131,13 @@ function withMoment(command: Command): Command {
   return command
     .option(
       '--at <point>',
-      'Use the data as it was at this time (2026-12-24T10:00:05Z or 10:00:05) or zxid ' +
-        '(0x1f) (default: the latest)',
+      'Use the data as of this time or zxid, such as 2026-12-24T10:00:05Z, 10:00:05 or 0x1f ' +
+        '(default: the latest data)',
     )
     .option(
       '--timeline <number>',
-      'When reading from a scheduled backup, use this timeline. Each restore of the ensemble ' +
-        'starts a new timeline; "snapshot show" lists them',
+      'Timeline to read from a scheduled backup, as listed by "snapshot show". A timeline is a ' +
+        "branch of the ensemble's history; a new one begins whenever the ensemble is restored",
       parseCount,
     )
     .option(

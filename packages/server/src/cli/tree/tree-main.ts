@@ -32,7 +32,7 @@ const EXIT_TROUBLE = 2;
 const WRITING: readonly string[] = ['cp', 'import', 'mv', 'put'];
 const ACCEPT_INEXACT = [
   '--accept-inexact',
-  'If the source is a snapshot file, accept it even if it may be inconsistent (fuzzy)',
+  'Accept a snapshot file that was taken during writes and may be inconsistent',
 ] as const;
 
 type Flags<T = unknown> = SessionFlags & T;
@@ -48,7 +48,7 @@ const LOCATIONS = `Locations:
 export function treeCommand(): Command {
   const program = newCommand(
     'zabra tree',
-    'List, search, compare and copy znodes on servers, in backups and in exports',
+    'List, search, compare and copy znodes. Works with running servers, backups and export files.',
   )
     .helpCommand('help [command]', 'Show help for a command')
     .hook('preSubcommand', (_, command) => handleOutputErrors(command.name()));
@@ -120,7 +120,7 @@ function addSearching(program: Command): void {
     .description('Find znodes by name, kind, size or age')
     .option('--name <pattern>', 'Match names against a pattern with * and ?')
     .addOption(new Option('--kind <kind>', 'Match one kind of znode').choices(KINDS))
-    .option('--larger <size>', 'Match data larger than this, such as 500 or 64k', parseBytes)
+    .option('--larger <size>', 'Match znodes with more bytes than this, such as 64k', parseBytes)
     .option(
       '--newer <duration>',
       'Match znodes modified within this period, such as 90s or 1h',

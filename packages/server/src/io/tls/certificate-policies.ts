@@ -1,8 +1,10 @@
 /**
  * Checks the certificate policies of a TLS certificate chain (RFC 5280, section 6.1), because Node
  * does not enable this check in OpenSSL. A chain fails only if one of its CAs requires an explicit
- * policy and no policy is valid for the whole chain. The server does not require any particular
- * policy, so a set of valid policies is enough in place of the RFC's policy tree.
+ * policy and no policy is valid for the whole chain.
+ *
+ * The RFC tracks the valid policies in a tree. This code uses a flat list, because the server only
+ * needs to know whether any policy is valid.
  */
 
 import type { X509Certificate } from 'node:crypto';

@@ -1,8 +1,8 @@
 /**
  * Computes how much disk space is left for client writes (ADR 33). A server exits if it cannot
  * write to its transaction log, so it starts refusing writes before the disk is full. It sets aside
- * space for snapshots and an emergency reserve. The less of the reserve remains, the more kinds of
- * write requests the server refuses.
+ * space for snapshots and an emergency reserve. Writes that add data are refused first. As the
+ * reserve is used up, other writes are refused too, and finally even deletes.
  */
 
 import { Demand } from '../../ops/demand.ts';

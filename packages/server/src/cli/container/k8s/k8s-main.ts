@@ -39,15 +39,15 @@ export function k8sCommand(): Command {
   withChange(program.command('backup'))
     .summary('Save a backup of a running ensemble')
     .description(
-      'Save a backup of a running ensemble. To fetch the data, the command starts a temporary ' +
-        'observer.',
+      'Save a backup of a running ensemble. The command fetches the data by connecting to the ' +
+        'ensemble as a temporary observer.',
     )
     .requiredOption('--to <directory>', 'Directory for the backups')
     .option('--keep <count>', 'Number of backups to keep; 0 keeps all', count, 0)
     .option(
       '--source <name>',
-      'Label that identifies the ensemble, if several share the backup directory; --keep ' +
-        'deletes only backups with the same label',
+      "Label for this ensemble's backups, so that several ensembles can share a directory. " +
+        '--keep deletes only backups with this label',
     )
     .option(
       '--config <path>',
@@ -86,14 +86,14 @@ function addMembershipCommands(program: Command): void {
     .command('leave')
     .summary('Remove members before scaling down')
     .description(
-      'Prepare to scale down a StatefulSet: remove its highest-numbered pods from the ' +
-        'ensemble. The command then prints the "kubectl scale" command that deletes those pods.',
+      "Remove a StatefulSet's highest-numbered pods from the ensemble before you scale down. " +
+        'Afterwards, delete the pods by running the "kubectl scale" command that is printed.',
     );
   withFirstOrdinal(withChange(leaving))
     .requiredOption('--replicas <count>', 'Number of pods that will remain', count)
     .option(
       '--set <name>',
-      "StatefulSet name to show in the printed command (default: from the members' host names)",
+      'StatefulSet to name in the suggested kubectl command (default: derived from host names)',
     )
     .option('--first-id <id>', "Number added to a pod's ordinal to get its server ID", count, 1)
     .action(async (flags: LeaveFlags) => (await import('./change-main.ts')).runLeave(flags));
@@ -109,9 +109,9 @@ function addMembershipCommands(program: Command): void {
     .command('scale')
     .summary('Reconfigure the ensemble to have one voting member for each pod')
     .description(
-      'Reconfigure the ensemble to have one voting member for each pod of a StatefulSet. This ' +
-        'command does not create or delete pods. After adding pods, run it to give them votes. ' +
-        'Before removing pods, run it with --shrink-only. The Helm chart does this for you.',
+      "Make the ensemble's voting members match the pods of a StatefulSet. Run this command " +
+        'after you add pods, or run it with --shrink-only before you remove pods. It does not ' +
+        'create or delete pods itself. The Helm chart runs it automatically.',
     );
   withPorts(withFirstOrdinal(withSession(scaling)))
     .requiredOption('--replicas <count>', 'Number of pods after scaling', count)
@@ -152,10 +152,10 @@ function withFirstOrdinal(command: Command): Command {
 /** Adds the options for this pod's identity and the initial members. */
 function withPod(command: Command): Command {
   return withPorts(withFirstOrdinal(command))
-    .option('--members <count>', 'Initial number of voters', count, 3)
+    .option('--members <count>', 'Initial number of voting members', count, 3)
     .option(
       '--member-set <name>',
-      "StatefulSet that runs the voters. Set it for observers (default: this pod's StatefulSet)",
+      "For an observer pod, the name of the voters' StatefulSet (default: this pod's StatefulSet)",
       '',
     )
     .option('--first-id <id>', "Number added to a pod's ordinal to get its server ID", count, 1)
@@ -164,8 +164,8 @@ function withPod(command: Command): Command {
         .choices(['participant', 'observer'])
         .default('participant'),
     )
-    .option('--host <name>', 'Host name of this pod (default: hostname -s)')
-    .option('--domain <name>', 'Domain of this pod (default: hostname -d)');
+    .option('--host <name>', 'Host name of this pod (default: output of "hostname -s")')
+    .option('--domain <name>', 'DNS domain of this pod (default: output of "hostname -d")');
 }
 
 /** Adds the options that all pods of a StatefulSet share. */
