@@ -8,12 +8,13 @@
  * queued requests, and half for the request that is being received.
  */
 
-import { OpCode, RingQueue } from '@zabra/protocol';
+import { OpCode } from '@zabra/protocol';
 import { QUEUE_BYTES_MAX_DEFAULT } from '../../zab/zab-host.ts';
 import type { ThrottleConfig } from '../api/throttle-config.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection, PendingRequest } from './client-connection.ts';
 import { HeldInput } from './held-input.ts';
+import { HeldRequests } from './held-requests.ts';
 import { LARGE_FRAME_BYTES, LargeInput } from './large-input.ts';
 import { PIPELINE_LENGTH, PIPELINE_MS, WriteWindow } from './write-window.ts';
 
@@ -50,8 +51,8 @@ export class Admission {
   readonly #smallBytesMax: number;
   readonly #queuedBytesMax: number;
   readonly #memberCount: number;
-  /** Requests held until fewer are in progress, in arrival order. */
-  readonly #held = new RingQueue<PendingRequest>();
+  /** Requests held until fewer are in progress. */
+  #held = new HeldRequests<PendingRequest>();
   /** Connections that are not read for now. */
   readonly #waiting: ClientConnection[] = [];
   /** Total size of all queued requests. */
@@ -142,7 +143,8 @@ export class Admission {
     if (pending.isResting) this.#restingCount++;
     if (pending.kind === 'order') this.#orderedBytes += pending.orderedBytes;
     if (pending.kind === 'held') {
-      this.#held.push(pending);
+      // As in ZooKeeper, the request throttler keeps the arrival order.
+      this.#held.push(pending, this.#config.requestsMax > 0 ? 0 : pending.orderedBytes);
       this.#server.stats.throttleWaitCount++;
     } else {
       this.#server.stats.outstandingRequests++;
@@ -192,7 +194,7 @@ export class Admission {
 
   /** The role has ended; its pending requests are dropped without a reply. */
   forgetAll(): void {
-    this.#held.clear();
+    this.#held = new HeldRequests();
     this.#waiting.length = 0;
     this.#queuedBytes = 0;
     this.#largeBytes = 0;

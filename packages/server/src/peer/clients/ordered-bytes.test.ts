@@ -31,11 +31,14 @@ describe('bytes of writes in flight', () => {
     assert.deepEqual(codes(reader), ['1 OK']);
     reader.create(2, '/b');
     fixture.run();
-    assert.deepEqual(codes(reader), [], 'a small write keeps its place behind the large ones');
+    assert.deepEqual(codes(reader), [], 'a small write waits for room too');
     fixture.disk.isLogStuck = false;
     fixture.run();
     for (const client of clients) assert.deepEqual(codes(client), ['1 OK']);
     assert.deepEqual(codes(reader), ['2 OK']);
+    const { nodes } = fixture.server.state.database.tree;
+    const zxidOf = (path: string): number => nodes.czxid(nodes.find(path));
+    assert.equal(zxidOf('/b'), zxidOf(`/a${inProcess}`) + 1, 'it overtakes all but one held write');
     assert.equal(fixture.server.stats.outstandingRequests, 0);
   });
 
