@@ -83,7 +83,7 @@ function checkHeadroom(states: readonly MemberState[]): Pick<Evaluation, 'faults
   }
   if (states.some(({ room }) => room?.isRefusing === true)) {
     faults.push(
-      'Writes that grow the data are refused. Free memory or disk space; see the server logs',
+      'Writes that grow the data are refused. Delete znodes or add space; see the server logs',
     );
   }
   return { faults, warnings };

@@ -41,7 +41,7 @@ export function snapshotCommand(): Command {
     .description("List a backup's snapshots and the points in time that you can restore to")
     .option(
       '--max-age <duration>',
-      'Exit with 1 if the backup is out of date by more than this, such as 10m. Only for ' +
+      'Exit with 1 if the backup lags by more than this duration, such as 10m. Only for ' +
         'backups made with "snapshot save --schedule"',
       parseSeconds,
     )

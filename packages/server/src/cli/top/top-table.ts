@@ -29,7 +29,7 @@ export function topTables({ members, hosts, clients, paths }: EnsembleActivity):
   ];
   const notes = members.flatMap(({ address, reason, showsPaths }) => {
     if (reason !== null) return [`No data from ${address}: ${printable(reason)}\n`];
-    const remedy = 'add topp to its 4lw.commands.whitelist';
+    const remedy = 'add topp to its 4lw.commands.whitelist; "*" does not include it';
     return showsPaths ? [] : [`Paths and users of ${address} are hidden: ${remedy}\n`];
   });
   return [...tables, notes.join('')].filter((part) => part !== '').join('\n');

@@ -12,14 +12,14 @@ export function withCounters(command: Command): Command {
   return command
     .option(
       '--no-counters',
-      'Do not copy the counters that number sequential znodes. The target may then reuse ' +
-        'sequence numbers',
+      'Do not copy sequence counters. New sequential znodes at the target may then reuse old ' +
+        'numbers',
     )
     .option(
       '--counter-limit <count>',
-      "Maximum increase of a znode's sequence counter. To match the source, the command " +
-        "increments the target's counter one at a time, which is slow. If a counter needs a " +
-        'larger increase, the command skips it, copies everything else and exits with 1',
+      'Maximum number of steps for copying one sequence counter. ZooKeeper cannot set a counter ' +
+        'directly, so the command must advance it one step at a time. If a counter needs more ' +
+        'steps, the command copies everything else and exits with 1',
       parseCount,
       COUNTER_LIMIT_DEFAULT,
     );

@@ -2,11 +2,11 @@
  * Decides whether the leader or a follower has the correct data when their tree digests differ
  * (ADR 32). Until this is decided, both keep their data, and the follower acknowledges nothing.
  *
- * The leader compares the digests of all voters. The digest that a quorum computed independently
- * wins. If neither digest has a quorum, the results of earlier digest checks decide: a tree that
- * passed beats one that was never checked, which beats one that failed. The leader wins a tie.
+ * The leader compares the digests of all voters. A digest wins if a quorum has computed it
+ * independently. Otherwise, the results of earlier digest checks decide: a tree that passed beats
+ * one that was never checked, which beats one that failed. The leader wins a tie.
  *
- * In two cases, only a quorum can decide:
+ * There are two exceptions, in which only a quorum can decide:
  * - Both trees passed an earlier check.
  * - The mismatch arose while the follower was serving clients, so either tree may have been damaged
  *   since it was checked.

@@ -255,7 +255,7 @@ const REFUSALS: readonly [variables: Variables, message: RegExp][] = [
   [{ ZOO_ENABLE_AUTH: 'yes' }, /ZOO_SERVER_USERS has 0 names, ZOO_SERVER_PASSWORDS has 0/],
   [
     { ZOO_ENABLE_AUTH: 'yes', ZOO_SERVER_USERS: 'u', ZOO_SERVER_PASSWORDS: 'a"b' },
-    /^Cannot write the login "user_u"/,
+    /^Invalid SASL login "user_u"/,
   ],
   [{ ZOO_TLS_CLIENT_ENABLE: 'yes' }, /ZOO_TLS_CLIENT_KEYSTORE_FILE is not set$/],
   [{ JVMFLAGS: '-Xmx9g' }, /^Cannot use "-Xmx9g" of JVMFLAGS: the memory limit is 8192M$/],

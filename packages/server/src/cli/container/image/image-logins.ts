@@ -70,7 +70,8 @@ function usersOf(variables: ImageVariables, prefix: string): Users {
   if (users.length === 0 || users.length !== passwords.length) {
     throw refusal(
       `Cannot enable SASL: ${prefix}_USERS has ${users.length} names, ` +
-        `${prefix}_PASSWORDS has ${passwords.length}; expected equal counts of at least 1`,
+        `${prefix}_PASSWORDS has ${passwords.length} passwords. ` +
+        'Give at least one user, and one password for each',
     );
   }
   return users.map((user, index) => [user, passwords[index] ?? '']);
@@ -96,7 +97,7 @@ function option(name: string, value: string): string {
     const reason =
       'a name may not contain a backslash, a double quote, "$" or white space, and a password ' +
       `may not contain a backslash, a double quote, "$\{" or a line break`;
-    throw refusal(`Cannot write the login "${name}": ${reason}`);
+    throw refusal(`Invalid SASL login "${name}": ${reason}`);
   }
   return /^[\w.-]+$/.test(name) ? `${name}="${value}"` : `"${name}"="${value}"`;
 }
