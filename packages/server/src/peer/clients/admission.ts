@@ -165,7 +165,7 @@ export class Admission {
   #onLeft({ frameBytes }: PendingRequest): void {
     this.#queuedBytes -= frameBytes;
     if (frameBytes > this.#smallBytesMax) this.#largeBytes -= frameBytes;
-    if (frameBytes > LARGE_FRAME_BYTES) this.#input.queuedBytes -= frameBytes;
+    if (frameBytes > LARGE_FRAME_BYTES) this.#input.onAnswered(frameBytes);
   }
 
   /** The connection is gone, and nobody waits for its replies. */

@@ -16,3 +16,15 @@ test('the oldest stalled requests are closed, but none that is waiting for the s
   }
   assert.deepEqual(evicted, [0, 2, 3, 4]);
 });
+
+test('requests that need no grant do not starve one that waits for it', () => {
+  const input = new LargeInput(() => assert.fail('nothing has stalled'));
+  const connection = { reader: { heldFrameBytes: 1e6 }, packetsReceived: 0 } as ClientConnection;
+  input.queuedBytes = 5e6;
+  let passedCount = 0;
+  for (; passedCount < 100 && !input.admits(connection, 4e6, 0); passedCount++) {
+    input.onAnswered(1e5);
+    input.queuedBytes += 1e5;
+  }
+  assert.equal(passedCount, 10);
+});

@@ -24,6 +24,8 @@ export class LargeInput {
   readonly #grants = new Map<ClientConnection, Grant>();
   /** In the order of their arrival. */
   readonly #waiting = new Set<ClientConnection>();
+  /** The bytes of large requests that were answered while the first connection has waited. */
+  #passedBytes = 0;
   readonly #evict: (connection: ClientConnection) => void;
 
   /** `evict` closes a connection whose frame has stalled, when such frames take too much. */
@@ -41,12 +43,20 @@ export class LargeInput {
     const [first] = this.#waiting;
     if (first !== connection) return false;
     const usedBytes = this.queuedBytes + this.#grantedBytes(nowMs);
-    if (usedBytes > 0 && usedBytes + bytes > bytesMax) return false;
+    // A frame that arrives within two reads may need no grant, and such frames could use all the
+    // room indefinitely. The first connection therefore takes the place of answered requests.
+    if (usedBytes > 0 && usedBytes + bytes > bytesMax && this.#passedBytes < bytes) return false;
+    this.#passedBytes = 0;
     this.#waiting.delete(connection);
     this.#grants.delete(connection);
     this.#evictStalled(bytesMax, nowMs);
     this.#grants.set(connection, { bytes, untilMs: nowMs + GRANT_MS, packetsReceived });
     return true;
+  }
+
+  onAnswered(frameBytes: number): void {
+    this.queuedBytes -= frameBytes;
+    this.#passedBytes = this.#waiting.size > 0 ? this.#passedBytes + frameBytes : 0;
   }
 
   /** It waits for another reason now, or is gone. */
