@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 57f46e6a9a21c35c
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources a62fbaa56a90e019
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -141,6 +141,7 @@ metadata:
     zabra/layout: zabra
     zabra/pod-checksum: 324dd2e09e676a7323b6ff7afb41e1471e5bb1efe8116b8ec9f28a630bcbb10a
     zabra/replicas: "3"
+    zabra/values: 3cb95998/1
 spec:
   serviceName: my-zookeeper-headless
   replicas: 3

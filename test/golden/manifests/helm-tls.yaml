@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources 57f46e6a9a21c35c
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources a62fbaa56a90e019
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -157,6 +157,7 @@ metadata:
     zabra/layout: zabra
     zabra/pod-checksum: bb9c45b1891edc20e7d0f7b85c27b0deff273867c593d53feb3cd61f31a82feb
     zabra/replicas: "3"
+    zabra/values: ef44e92d/1
 spec:
   serviceName: my-zookeeper-headless
   replicas: 3

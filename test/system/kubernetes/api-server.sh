@@ -257,6 +257,17 @@ says 'once it runs, it is not undone by accident' 'revision 2 as failed' 'upgrad
   '--reuse-values --set logLevel=WARN'
 says 'it can be repeated' 'STATUS: deployed' 'upgrade late' "$rotation"
 says 'the password can then change again' 'STATUS: deployed' 'upgrade late' "${rotation}er"
+matches 'a rollback to the first password times out' 'failed' \
+  sh -c 'helm rollback late 1 --no-hooks --wait --timeout 2s 2>&1'
+says 'that is not undone by accident either' 'revision 5 as failed' 'upgrade late' --reuse-values
+check 'the rollback can be repeated' helm rollback late 1 --no-hooks
+says 'an unrelated upgrade times out' 'UPGRADE FAILED' 'upgrade late --wait' \
+  '--reuse-values --set logLevel=WARN'
+says 'it does not block a change of the password' 'STATUS: deployed' 'upgrade late' "$rotation"
+helm rollback late 1 --timeout 2s >/dev/null 2>&1
+helm rollback late 1 --no-hooks >/dev/null
+says 'after a failed rollback to the first revision, the hooks run' 'pre-upgrade hooks failed' \
+  'upgrade late' --reuse-values
 helm install tls $CHART --set tls.client.enabled=true,tls.existingSecret=own >/dev/null
 says 'omitted TLS values cause a warning' 'opens the plaintext port' 'upgrade tls' '--set a=b'
 helm install e $CHART --set replicaCount=1,persistence.existingClaim=own >/dev/null

@@ -32,4 +32,5 @@ done
 mkdir -p "$data"
 if [ ! -e "$data/myid" ]; then echo "$2" >"$data/myid"; fi
 # The command's advice is for a restore by hand. Here, the other pods copy the data from this one.
-zabra snapshot restore "$backup" "$data" | sed -u 's/ Repeat this on each member.*//'
+zabra snapshot restore "$backup" "$data" |
+  sed -uE 's/ (Repeat this on each member|Restore all members).*//'

@@ -48,12 +48,12 @@ spec:
   ttlSecondsAfterFinished: 3600
   template: {{- include "zookeeper.jobPod" (dict "root" $ "component" "scale" "optional" true "command" (list "zabra" "k8s" "scale") "args" .args) | nindent 4 }}
 {{- end }}
-{{- $isJoining := and (has "post-install" $after) (not $isOffline) }}
-{{- if or $live $isJoining }}
+{{- if not $isOffline }}
 {{- $markers := list (dict "helm.sh/hook" (join "," $after) "helm.sh/hook-weight" "1" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded") }}
-{{- if not $isUnfinished }}
-{{- $markers = append $markers (dict "helm.sh/hook" (join "," (ternary (append $before "pre-install") $before $isJoining)) "helm.sh/hook-weight" "-1") }}
-{{- end }}
+{{- $starts := ternary (append $before "pre-install") $before (has "post-install" $after) }}
+{{- /* An existing marker stays in place, but a later rollback to this revision needs a new one. */}}
+{{- if $isUnfinished }}{{ $starts = list "pre-rollback" }}{{ end }}
+{{- $markers = append $markers (dict "helm.sh/hook" (join "," $starts) "helm.sh/hook-weight" "-1") }}
 {{- range $markers }}
 ---
 apiVersion: v1

@@ -22,7 +22,9 @@
 {{- include "zookeeper.checkClaimTemplates" (dict "root" . "volumes" $templated) }}
 {{- $flags := .Values.jvmFlags | default "" }}
 {{- with .Values.heapSize }}{{ $flags = printf "-Xmx%dm %s" (int64 .) $flags | trim }}{{ end }}
-{{- $notes := dict "zabra/replicas" (toString (int .Values.replicaCount)) "zabra/chart" .Chart.Name "zabra/layout" (include "zookeeper.layout" .) "zabra/pod-checksum" (include "zookeeper.podChecksum" .) "zabra/access" (include "zookeeper.access" .) }}
+{{- $notes := dict "zabra/replicas" (toString (int .Values.replicaCount)) "zabra/chart" .Chart.Name "zabra/layout" (include "zookeeper.layout" .) "zabra/pod-checksum" (include "zookeeper.podChecksum" .) }}
+{{- include "zookeeper.checkAccess" . }}
+{{- $notes = merge $notes (include "zookeeper.stamps" . | fromYaml) }}
 {{- with include "zookeeper.stoppedSize" . }}
 {{- $_ := set $notes "zabra/stopped-replicas" . }}
 {{- end -}}
