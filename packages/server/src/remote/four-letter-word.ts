@@ -33,7 +33,9 @@ export function askWord(
     socket.on('data', (chunk: Buffer) => {
       chunks.push(chunk);
       bytes += chunk.length;
-      if (bytes > ANSWER_BYTES_MAX) fail(`its reply is too long (above ${ANSWER_BYTES_MAX} bytes)`);
+      if (bytes <= ANSWER_BYTES_MAX) return;
+      const remedy = `To read it, send ${word} with ${tls === null ? 'nc' : 'openssl s_client'}`;
+      fail(`its reply is too long (above ${ANSWER_BYTES_MAX} bytes). ${remedy}`);
     });
     socket.on('error', (error) => fail(error.message));
     socket.on('close', () => {
