@@ -1,5 +1,8 @@
 /** Upgrades of the chart that go wrong: a broken configuration, a stalled rollout, a pod down. */
 
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT } from '../../integration/process/server-process.ts';
 import { type Fixture, REGISTRY } from './fixture.ts';
 import { containerOf } from './pods.ts';
 import { CHART, Release, SECONDS_MAX } from './release.ts';
@@ -47,6 +50,50 @@ export async function rolloutPart(fixture: Fixture): Promise<void> {
     });
   });
   await Release.run(fixture, ['my', 'ordered'], 3, orderedRollout);
+  await Release.run(fixture, ['my', 'stuck'], 5, async (release) => {
+    await correctImage(release);
+    await recoverFromOneVolume(release);
+  });
+}
+
+async function correctImage(release: Release): Promise<void> {
+  const title = 'the notes name the pods that a rollout cannot replace';
+  await release.fixture.transcript.step('U05', title, async (step) => {
+    const values = `image.registry=${REGISTRY},image.tag=missing`;
+    await release.helm(step, `install my ${CHART} --set ${values}`);
+    await release.pods.until('three pods', SECONDS_MAX, () => release.pods.now.size === 3);
+    const { output } = await release.upgrade(step, 'image.tag=');
+    const command = /kubectl .* delete pod .*/.exec(output)?.[0] ?? '';
+    step.matches('they give a command', command, /-0 .*-1 .*-2$/);
+    await step.command(command, { secondsMax: SECONDS_MAX });
+    await release.rolledOut(step, 3);
+  });
+}
+
+async function recoverFromOneVolume(release: Release): Promise<void> {
+  const { fixture, set } = release;
+  await fixture.transcript.step('U06', 'recovery from one volume, as documented', async (step) => {
+    await release.exec(step, 1, 'zkCli.sh create /survivor kept');
+    const query = `get pod/${set}-1 -o jsonpath={.spec.containers[0].image}`;
+    const image = (await release.kubectl(step, query)).output.trim();
+    await release.upgrade(step, 'replicaCount=0');
+    await release.pods.until('no pods', SECONDS_MAX, () => release.pods.now.size === 0);
+    const manual = readFileSync(join(ROOT, 'docs/kubernetes.md'), 'utf8');
+    const [, pod = '', command = ''] =
+      /from one volume\n.*?```yaml\n(.*?)```.*?`kubectl (exec .*?)`/s.exec(manual) ?? [];
+    const file = join(fixture.lab, 'recover.yaml');
+    writeFileSync(file, pod.replace('CLAIM', `data-${set}-1`).replace('IMAGE', image));
+    await release.kubectl(step, `create -f ${file}`);
+    await release.kubectl(step, 'wait pod/recover --for=condition=Ready --timeout=120s');
+    const recover = command.replace('-it ', '');
+    const plan = await release.kubectl(step, `${recover} || true`);
+    await release.kubectl(step, `${recover} --yes ${/1,2,3@0x\w+/.exec(plan.output)?.[0]}`);
+    await release.kubectl(step, `delete pod/recover pvc/data-${set}-0 pvc/data-${set}-2`);
+    await release.upgrade(step, 'replicaCount=3');
+    await release.rolledOut(step, 3);
+    const { output } = await release.exec(step, 0, 'zkCli.sh get /survivor');
+    step.matches('a new member has the data', output, /^kept$/m);
+  });
 }
 
 async function orderedRollout(release: Release): Promise<void> {

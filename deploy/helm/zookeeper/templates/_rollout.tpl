@@ -89,3 +89,21 @@
 {{- end -}}
 {{- end -}}
 {{- end -}}
+
+{{- /* The pods whose server is not running, if the ensemble has no ready majority. A rollout does
+not reach them, because it waits for the last pod, which needs a quorum to become ready. */ -}}
+{{- define "zookeeper.stuckPods" -}}
+{{- $live := include "zookeeper.liveSet" . | fromYaml -}}
+{{- $names := list -}}
+{{- if and $live (le (int $live.status.readyReplicas) (div (int $live.spec.replicas) 2)) -}}
+{{- range min $live.spec.replicas .Values.replicaCount | int | until -}}
+{{- $name := printf "%s-%d" $live.metadata.name (add (int ($live.spec.ordinals).start) .) -}}
+{{- with lookup "v1" "Pod" $.Release.Namespace $name -}}
+{{- $isStarted := false -}}
+{{- range .status.containerStatuses }}{{ $isStarted = or $isStarted (and (eq .name "zookeeper") .started) }}{{ end -}}
+{{- if not $isStarted }}{{ $names = append $names $name }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- join " " $names -}}
+{{- end -}}

@@ -63,7 +63,11 @@ async function attempt(cluster: Cluster, options: ScaleOptions): Promise<string>
     const found = await Promise.all(hosts.map((host) => cluster.resolves(host)));
     if (!found.includes(true)) return 'No running pod will be removed';
   }
-  const view = await cluster.open();
+  const view = await cluster.open().catch((cause: Error) => {
+    const remedy =
+      'If pods of an earlier revision cannot start, remove them with kubectl delete pod';
+    throw new Error(`${cause.message}. ${remedy}`, { cause });
+  });
   try {
     const change = { ...options, firstId: 1, dryRun: false };
     if (leavingMembers(await view.config(), change).length > 0) await removeSurplus(view, change);
