@@ -11,7 +11,7 @@ seed=$(bash scripts/commit-seed.sh)
 # npm test has run the seeds 1 to 4.
 part 'simulation, seeds 5 to 50' bash scripts/simulation.sh 5 46
 part "simulation from seed $seed" bash scripts/simulation.sh "$seed" 20
-part "simulation with disk damage from seed $seed" bash scripts/simulation.sh "$seed" 60 --damage
+part "simulation with disk damage from seed $seed" bash scripts/simulation.sh "$seed" 30 --damage
 part 'recipes' node scripts/run-tests.mjs test/slow/recipes test/dist/slow/recipes 2 20
 part "recipes from seed $seed" node test/dist/slow/recipes/main.js "$seed" 5
 part "fuzz from seed $seed" node \

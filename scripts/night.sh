@@ -16,6 +16,7 @@ ensembles simulated ensembles with a fault at every point instead of at most eig
 mutations every mutation, including those that few seeds detect
 fuzz ten million fuzzed inputs
 recipes 1,000 seeds of the recipes, their contract at every request, a queue of 10,000 items
+processes all process and console tests, including the files that CI leaves out (peers)
 interop all interoperation tests, including the files and rows that CI leaves out (peers)
 third-party the published test suites of kazoo and the Go client (peers)
 mixed-recipes the recipes together with Curator and kazoo, a minute each (peers)
@@ -23,7 +24,7 @@ large-trees copies of 100,000 and 1,000,000 znodes (peers, 8 GiB of memory)
 backups 500 seeds of the archive against its model, and imports of 1 GB
 differential 200,000 operations compared with Apache ZooKeeper (peers)
 kazoo-handlers the tests of kazoo again, over gevent and eventlet (peers)
-admission the recorded admission table against Apache 3.9.5 and 3.10.0 (peers)
+admission the recorded admission table on Node 24, and against Apache 3.9.5 and 3.10.0 (peers)
 release the npm packages and the images for two architectures (root)
 kubernetes the tutorial, the production manifests and the chart on four nodes (root, Debian 12)'
 FILE_MINUTES=600
@@ -70,6 +71,12 @@ night_recipes() {
       test/dist/integration/process/acked-queue.test.js 1 "$FILE_MINUTES"
 }
 
+night_processes() {
+  install_peers
+  part 'processes' node scripts/run-processes.mjs 2 "$FILE_MINUTES" test/integration/process \
+    test/integration/console
+}
+
 night_interop() {
   install_peers
   part 'interoperation' node scripts/run-processes.mjs 2 "$FILE_MINUTES" test/integration/interop
@@ -107,6 +114,8 @@ night_kazoo-handlers() {
 
 night_admission() {
   install_peers
+  part 'admission on Node 24' on_node_24 scripts/run-tests.mjs test/integration/admission \
+    test/dist/integration/admission 1 "$FILE_MINUTES"
   local server
   for server in apache-3.9.5 apache-3.10.0; do
     part "admission on $server" env ZABRA_ADMISSION_SERVER=$server \
@@ -130,6 +139,11 @@ interop_file() {
   part "$1 with peers" env "${@:2}" node scripts/run-tests.mjs \
     "test/integration/interop/$1.test.ts" \
       "test/dist/integration/interop/$1.test.js" 1 "$FILE_MINUTES"
+}
+
+# install-peers.sh installs it.
+on_node_24() {
+  "${ZABRA_INTEROP_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/zabra/interop}/node-24/bin/node" "$@"
 }
 
 install_peers() {
