@@ -13,7 +13,7 @@ import {
   securitySettings,
 } from './build-settings.ts';
 import { ConfigError, refusal } from './config-error.ts';
-import type { ConfigValues } from './config-values.ts';
+import { ConfigValues } from './config-values.ts';
 import { aboutFile, readConfiguration } from './configuration.ts';
 import { checkWritable, readProposed } from './dynamic-files.ts';
 import { clientAddress, portAddress, readEnsembleSection } from './ensemble-section.ts';
@@ -25,14 +25,18 @@ import type { ServerSettings } from './settings.ts';
 /** An ephemeral owner with high byte 255 marks a TTL znode, so no server may have that ID. */
 const EXTENDED_SID_MAX = 254;
 
+/** `offline` omits TLS and authentication, because work on data files needs no credentials. */
+type Purpose = 'serve' | 'offline';
+
 export function loadSettings(
   args: readonly string[],
   environment: FlagVariables,
   versionText: string,
+  purpose: Purpose = 'serve',
 ): ServerSettings {
   const { values, notes } = readConfiguration(args, environment);
   try {
-    return settingsOf(values, notes, versionText);
+    return settingsOf(values, notes, versionText, purpose);
   } catch (error) {
     throw aboutFile(values.configFile, error, notes);
   }
@@ -43,6 +47,7 @@ export function settingsOf(
   values: ConfigValues,
   notes: readonly LogEvent[],
   versionText: string,
+  purpose: Purpose = 'serve',
 ): ServerSettings {
   checkEachKey(values);
   if (values.get('snapshot.compression.method') !== '') {
@@ -56,7 +61,7 @@ export function settingsOf(
       `autopurge.snapRetainCount is ${purgeCount}; using the minimum of ${SNAP_RETAIN_MIN}`,
     );
   }
-  const identity = checkTogether(values);
+  const identity = checkTogether(values, purpose);
   return buildSettings(values, identity, notes, versionText);
 }
 
@@ -70,7 +75,7 @@ function checkEachKey(values: ConfigValues): void {
 }
 
 /** Validates combinations of keys, in ZooKeeper's order. */
-function checkTogether(values: ConfigValues): Identity {
+function checkTogether(values: ConfigValues, purpose: Purpose): Identity {
   const dataDir = values.get('dataDir');
   if (dataDir === '') throw new ConfigError('dataDir is not set');
   const fixed = portAddress(values, 'clientPort');
@@ -124,7 +129,10 @@ function checkTogether(values: ConfigValues): Identity {
     configFile,
     client,
     secureClient,
-    security: securitySettings(values, secureClient !== null, ensemble !== null),
+    security:
+      purpose === 'offline'
+        ? securitySettings(new ConfigValues([], new Map()), false, false)
+        : securitySettings(values, secureClient !== null, ensemble !== null),
     minSessionTimeoutMs,
     maxSessionTimeoutMs,
   };

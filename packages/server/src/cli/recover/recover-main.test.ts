@@ -99,6 +99,14 @@ describe('zabra recover', () => {
     assert.deepEqual([before?.zxid, after?.zxid, givenUp], [LAST, '0x40300000000', [2, 3]]);
   });
 
+  it('needs no credentials, and keeps the security settings', async () => {
+    const lines = ['quorum.auth.enableSasl=true', 'sasl.serverconfig=Server', 'sslQuorum=true'];
+    configure(...RULES, ...SERVERS, ...lines);
+    const done = await recover('--yes', `1@${LAST}`);
+    assert.equal(done.code, 0, done.text);
+    assert.ok(fs.readFileSync(config, 'utf8').includes(lines.join('\n')));
+  });
+
   it('can be repeated after an interruption at any point', async () => {
     const version = path.join(root, 'data/version-2');
     // After the epochs, before the history.

@@ -60,7 +60,7 @@ export async function runRecover(
   }
   try {
     const file = path.resolve(configFile);
-    const settings = loadSettings([...flags, file], process.env, versionText());
+    const settings = loadSettings([...flags, file], process.env, versionText(), 'offline');
     if (places.length > 0) await runMerge(file, settings, epoch, options);
     else if (options.kept === undefined) {
       await recover(file, settings, { keep, add: options.add, epoch }, options);
