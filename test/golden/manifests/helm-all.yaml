@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set console.enabled=true --set console.url=https://zk.example.com --set console.existingSecret=zk-console --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources a62fbaa56a90e019
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set console.enabled=true --set console.url=https://zk.example.com --set console.existingSecret=zk-console --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources bb8978efc17c1c64
 ---
 # Source: zookeeper/templates/network-policy.yaml
 apiVersion: networking.k8s.io/v1
@@ -1008,6 +1008,7 @@ metadata:
     helm.sh/hook-output-log-policy: hook-failed
 spec:
   backoffLimit: 0
+  activeDeadlineSeconds: 300
   ttlSecondsAfterFinished: 3600
   template:
     metadata:
@@ -1140,6 +1141,7 @@ metadata:
     helm.sh/hook-output-log-policy: hook-failed
 spec:
   backoffLimit: 0
+  activeDeadlineSeconds: 300
   ttlSecondsAfterFinished: 3600
   template:
     metadata:

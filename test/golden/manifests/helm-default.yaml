@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources a62fbaa56a90e019
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources bb8978efc17c1c64
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -308,6 +308,7 @@ metadata:
     helm.sh/hook-output-log-policy: hook-failed
 spec:
   backoffLimit: 0
+  activeDeadlineSeconds: 300
   ttlSecondsAfterFinished: 3600
   template:
     metadata:
@@ -402,6 +403,7 @@ metadata:
     helm.sh/hook-output-log-policy: hook-failed
 spec:
   backoffLimit: 0
+  activeDeadlineSeconds: 300
   ttlSecondsAfterFinished: 3600
   template:
     metadata:

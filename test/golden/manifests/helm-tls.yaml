@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources a62fbaa56a90e019
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources bb8978efc17c1c64
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -365,6 +365,7 @@ metadata:
     helm.sh/hook-output-log-policy: hook-failed
 spec:
   backoffLimit: 0
+  activeDeadlineSeconds: 300
   ttlSecondsAfterFinished: 3600
   template:
     metadata:
@@ -469,6 +470,7 @@ metadata:
     helm.sh/hook-output-log-policy: hook-failed
 spec:
   backoffLimit: 0
+  activeDeadlineSeconds: 300
   ttlSecondsAfterFinished: 3600
   template:
     metadata:

@@ -246,6 +246,13 @@ done
 says 'with a pod down, an upgrade cannot both shrink and restart' 'Only 2 of 3' 'upgrade five' \
   '--set replicaCount=3,logLevel=WARN'
 check 'four of five pods suffice' helm upgrade five $CHART --set replicaCount=5,logLevel=WARN
+kubectl patch pod five-zookeeper-1 --patch '{"metadata": {"finalizers": ["test/wait"]}}' >/dev/null
+kubectl delete pod five-zookeeper-1 --wait=false >/dev/null
+kubectl patch statefulset five-zookeeper --subresource status \
+  --patch '{"status": {"replicas": 5, "readyReplicas": 5}}' >/dev/null
+says 'a terminating pod counts as down' 'Only 3 of 5' 'upgrade five' '--set replicaCount=5'
+matches 'a scaling job has a deadline' 'activeDeadlineSeconds: 150' \
+  helm template r $CHART --set scaling.timeout=90s
 helm install late $CHART --set auth.client.enabled=true,auth.client.clientPassword=old >/dev/null
 rotation='--reuse-values --set auth.client.clientPassword=new'
 says 'a change of the password times out' 'UPGRADE FAILED' 'upgrade late --wait' "$rotation"
@@ -273,6 +280,10 @@ says 'omitted TLS values cause a warning' 'opens the plaintext port' 'upgrade tl
 helm install e $CHART --set replicaCount=1,persistence.existingClaim=own >/dev/null
 says 'an existing claim is not replaced by an emptyDir' 'on the claim own' 'upgrade e' \
   '--set replicaCount=1,persistence.enabled=false'
+kubectl patch statefulset e-zookeeper --subresource status \
+  --patch '{"status": {"replicas": 1, "readyReplicas": 1}}' >/dev/null
+says 'or by another claim while it is in use' 'running on the claim own' 'upgrade e' \
+  '--set replicaCount=1,persistence.existingClaim=other'
 says 'a misspelt source range is refused' 'would restrict nothing' 'install t' \
   '--set service.loadBalancerSourceRange={10.0.0.0/8}'
 claim data-left-zookeeper-2

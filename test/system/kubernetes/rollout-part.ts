@@ -59,7 +59,7 @@ export async function rolloutPart(fixture: Fixture): Promise<void> {
 async function correctImage(release: Release): Promise<void> {
   const title = 'the notes name the pods that a rollout cannot replace';
   await release.fixture.transcript.step('U05', title, async (step) => {
-    const values = `image.registry=${REGISTRY},image.tag=missing`;
+    const values = `image.registry=${REGISTRY},image.tag=missing,auth.quorum.enabled=true`;
     await release.helm(step, `install my ${CHART} --set ${values}`);
     await release.pods.until('three pods', SECONDS_MAX, () => release.pods.now.size === 3);
     const { output } = await release.upgrade(step, 'image.tag=');

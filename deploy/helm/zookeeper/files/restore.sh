@@ -28,6 +28,10 @@ for log in "$4"/version-2/log.*; do
     exit 1
   fi
 done
+if compgen -G "$data/version-2/snapshot.*" >/dev/null; then
+  echo "$data already has data. If an earlier attempt restored it, start the servers:" \
+    'upgrade with --set restore.backup= and your replicaCount' >&2
+fi
 # Write myid first, so that a second restore of this server gets a higher epoch.
 mkdir -p "$data"
 if [ ! -e "$data/myid" ]; then echo "$2" >"$data/myid"; fi

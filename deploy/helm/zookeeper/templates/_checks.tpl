@@ -94,7 +94,13 @@
 {{- fail (printf "The volumes of this release need persistence.layout=%s. A release that began with Bitnami's chart needs -f values-bitnami.yaml in every upgrade" $layout) -}}
 {{- end -}}
 {{- $isRolling := and (eq $layout "bitnami") (ne (toString .status.currentRevision) (toString .status.updateRevision)) (lt (int .status.updatedReplicas) (int .status.replicas)) -}}
+{{- $isServing := int .status.readyReplicas -}}
+{{- $claims := dict "data" $.Values.persistence.existingClaim "data-log" ($.Values.persistence.dataLogDir).existingClaim -}}
 {{- range .spec.template.spec.volumes -}}
+{{- $claim := tpl (get $claims .name | default "") $ -}}
+{{- if and $isServing $claim .persistentVolumeClaim (ne $claim .persistentVolumeClaim.claimName) -}}
+{{- fail (printf "The server is running on the claim %s, so %s cannot have its latest data. Keep existingClaim, or first stop the server with replicaCount=0 and copy the data" .persistentVolumeClaim.claimName $claim) -}}
+{{- end -}}
 {{- if and (eq .name "data") .persistentVolumeClaim (not $.Values.persistence.enabled) -}}
 {{- fail (printf "The data is on the claim %s, and persistence.enabled=false would start without it. Keep persistence.existingClaim" .persistentVolumeClaim.claimName) -}}
 {{- end -}}

@@ -113,3 +113,8 @@ resources:
 selector: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end -}}
+
+{{- /* Converts a duration such as "90s" or "4m" to seconds. */ -}}
+{{- define "zookeeper.seconds" -}}
+{{- mulf (regexFind "^[0-9.]+" .) (get (dict "m" 60 "h" 3600 "d" 86400) (trunc -1 .) | default 1) | ceil | int64 -}}
+{{- end -}}

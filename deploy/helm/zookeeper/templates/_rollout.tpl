@@ -14,14 +14,16 @@
 {{- $strategy := $.Values.updateStrategy | default dict -}}
 {{- $isRolling := and (int $.Values.replicaCount) (eq .spec.podManagementPolicy "Parallel") (ne (toString $strategy.type) "OnDelete") (lt (int ($strategy.rollingUpdate).partition) $size) -}}
 {{- $isChanged := ne (get (.metadata.annotations | default dict) "zabra/pod-checksum") (include "zookeeper.podChecksum" $) -}}
-{{- if and $isRolling $isChanged (lt (int .status.readyReplicas) (int .spec.replicas)) -}}
+{{- if and $isRolling $isChanged -}}
 {{- $live := . -}}
 {{- $ready := list -}}
 {{- $last := "" -}}
 {{- range until $size -}}
 {{- $last = printf "%s-%d" $live.metadata.name (add (int ($live.spec.ordinals).start) .) -}}
-{{- range ((lookup "v1" "Pod" $.Release.Namespace $last).status).conditions -}}
-{{- if and (eq .type "Ready") (eq .status "True") }}{{ $ready = append $ready $last }}{{ end -}}
+{{- $pod := lookup "v1" "Pod" $.Release.Namespace $last -}}
+{{- /* A terminating pod counts as ready in Kubernetes until its probe has failed. */ -}}
+{{- range ($pod.status).conditions -}}
+{{- if and (eq .type "Ready") (eq .status "True") (not $pod.metadata.deletionTimestamp) }}{{ $ready = append $ready $last }}{{ end -}}
 {{- end -}}
 {{- end -}}
 {{- if and (has $last $ready) (lt (len $ready) $size) (eq (len $ready) (div $size 2 | add1 | int)) -}}

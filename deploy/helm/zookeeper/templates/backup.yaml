@@ -9,7 +9,6 @@ spec: {{- include "zookeeper.claimSpec" (dict "root" . "size" ($backup.size | de
 ---
 {{- end }}
 {{- $timeout := $backup.timeout | default "30m" | toString }}
-{{- $seconds := mul (regexFind "^[0-9]+" $timeout | atoi) (get (dict "m" 60 "h" 3600 "d" 86400) (trunc -1 $timeout) | default 1) }}
 {{- $args := list
   (print "--server=" (include "zookeeper.connectString" .))
   "--to=/backup"
@@ -31,6 +30,6 @@ spec:
     spec:
       backoffLimit: 2
       {{- /* Without a deadline, a pod that cannot start would block all later backups. */}}
-      activeDeadlineSeconds: {{ mul 3 $seconds | add 300 }}
+      activeDeadlineSeconds: {{ include "zookeeper.seconds" $timeout | mul 3 | add 300 }}
       template: {{- include "zookeeper.jobPod" (dict "root" . "component" "backup" "resources" .Values.resources "claims" (dict "backup" (dict "path" "/backup" "name" $claim)) "command" (list "zabra" "k8s" "backup") "args" $args) | nindent 8 }}
 {{- end }}

@@ -18,12 +18,13 @@
 {{- if or (lt (int (.Values.initialMembers | default $size)) $size) (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $claim) }}
 {{- $after = append $after "post-install" }}
 {{- end }}
+{{- $timeout := (.Values.scaling).timeout | default "4m" | toString }}
 {{- $args := concat (include "zookeeper.portArguments" . | fromYamlArray) (list
   (printf "--replicas=%d" $size)
   (print "--set=" $name)
   (print "--domain=" (include "zookeeper.domain" .))
   (print "--secure-port=" .Values.containerPorts.tls)
-  (print "--timeout=" ((.Values.scaling).timeout | default "4m"))) }}
+  (print "--timeout=" $timeout)) }}
 {{- /* The live ConfigMap has the size before the change, in rollbacks too. Earlier charts lack it. */}}
 {{- $shrink := list "--shrink-only" "--members-file=/etc/zookeeper/config/replicas" }}
 {{- if and $live (not (hasKey ($live.metadata.annotations | default dict) "zabra/replicas")) }}
@@ -45,6 +46,8 @@ kind: Job
 metadata: {{- include "zookeeper.metadata" (dict "root" $ "suffix" .suffix "component" "scale" "annotations" $notes) | nindent 2 }}
 spec:
   backoffLimit: 0
+  {{- /* A pod that starts late must not change the voters after Helm has given up. */}}
+  activeDeadlineSeconds: {{ include "zookeeper.seconds" $timeout | add 60 }}
   ttlSecondsAfterFinished: 3600
   template: {{- include "zookeeper.jobPod" (dict "root" $ "component" "scale" "optional" true "command" (list "zabra" "k8s" "scale") "args" .args) | nindent 4 }}
 {{- end }}

@@ -65,7 +65,8 @@ async function attempt(cluster: Cluster, options: ScaleOptions): Promise<string>
   }
   const view = await cluster.open().catch((cause: Error) => {
     const remedy =
-      'If pods of an earlier revision cannot start, remove them with kubectl delete pod';
+      'If outdated pods cannot start, remove them with kubectl delete pod. ' +
+      'For other causes, see "Troubleshooting" in docs/kubernetes.md';
     throw new Error(`${cause.message}. ${remedy}`, { cause });
   });
   try {
