@@ -80,16 +80,7 @@ function checkTogether(values: ConfigValues, purpose: Purpose): Identity {
   if (dataDir === '') throw new ConfigError('dataDir is not set');
   const fixed = portAddress(values, 'clientPort');
   const fixedSecure = portAddress(values, 'secureClientPort');
-  const tickTimeMs = values.get('tickTime');
-  if (tickTimeMs <= 0) throw new ConfigError(`tickTime is ${tickTimeMs}, expected more than 0`);
-  const minSessionTimeoutMs = orDefault(values.get('minSessionTimeout'), 2 * tickTimeMs);
-  const maxSessionTimeoutMs = orDefault(values.get('maxSessionTimeout'), 20 * tickTimeMs);
-  if (minSessionTimeoutMs > maxSessionTimeoutMs) {
-    throw new ConfigError(
-      `minSessionTimeout is ${minSessionTimeoutMs}, more than maxSessionTimeout, ` +
-        `which is ${maxSessionTimeoutMs}`,
-    );
-  }
+  const timeouts = sessionTimeouts(values);
   const { members, isDistributed } = readEnsembleSection(values);
   const myid = readMyid(dataDir);
   const ensemble = isDistributed ? members : null;
@@ -133,9 +124,22 @@ function checkTogether(values: ConfigValues, purpose: Purpose): Identity {
       purpose === 'offline'
         ? securitySettings(new ConfigValues([], new Map()), false, false)
         : securitySettings(values, secureClient !== null, ensemble !== null),
-    minSessionTimeoutMs,
-    maxSessionTimeoutMs,
+    ...timeouts,
   };
+}
+
+function sessionTimeouts(values: ConfigValues) {
+  const tickTimeMs = values.get('tickTime');
+  if (tickTimeMs <= 0) throw new ConfigError(`tickTime is ${tickTimeMs}, expected more than 0`);
+  const minSessionTimeoutMs = orDefault(values.get('minSessionTimeout'), 2 * tickTimeMs);
+  const maxSessionTimeoutMs = orDefault(values.get('maxSessionTimeout'), 20 * tickTimeMs);
+  if (minSessionTimeoutMs > maxSessionTimeoutMs) {
+    throw new ConfigError(
+      `minSessionTimeout is ${minSessionTimeoutMs}, more than maxSessionTimeout, ` +
+        `which is ${maxSessionTimeoutMs}`,
+    );
+  }
+  return { minSessionTimeoutMs, maxSessionTimeoutMs };
 }
 
 function checkMember(values: ConfigValues, myid: number | null, isListed: boolean): void {
