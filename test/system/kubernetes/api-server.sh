@@ -286,6 +286,23 @@ says 'or by another claim while it is in use' 'running on the claim own' 'upgrad
   '--set replicaCount=1,persistence.existingClaim=other'
 says 'a misspelt source range is refused' 'would restrict nothing' 'install t' \
   '--set service.loadBalancerSourceRange={10.0.0.0/8}'
+claim data-logs-zookeeper-0
+claim data-log-logs-zookeeper-0
+says 'an install cannot ignore a log claim' 'holds a transaction log' 'install logs'
+says 'it can use it' 'STATUS: deployed' 'install logs' '--no-hooks --set dataLogDir=/log'
+claim data-late-zookeeper-0
+helm uninstall late >/dev/null
+says 'a reinstall cannot omit the logins' 'had auth.client.enabled' 'install late'
+logins=auth.client.enabled=true,auth.client.existingSecret=own,serviceAccount.create=true
+helm install orphan $CHART --set "replicaCount=1,persistence.enabled=false,$logins" >/dev/null
+spec=$(kubectl get statefulset orphan-zookeeper --output 'jsonpath={.spec.template.spec}')
+kubectl run orphan-zookeeper-0 --image none --overrides "{\"spec\": $spec}" >/dev/null
+kubectl delete statefulset orphan-zookeeper >/dev/null
+says 'orphaned pods keep their logins' 'running servers have auth' 'upgrade orphan' '--set a=b'
+says 'and their ordinals' 'cannot change' 'upgrade orphan' '--reuse-values --set ordinals.start=1'
+kubectl delete pod orphan-zookeeper-0 >/dev/null
+claim data-orphan-zookeeper-0
+says 'so does a release without pods' 'had auth.client.enabled' 'upgrade orphan' '--set a=b'
 claim data-left-zookeeper-2
 says 'old claims beside a new ensemble are refused' 'could start a second ensemble' 'install left' \
   '--set replicaCount=1'

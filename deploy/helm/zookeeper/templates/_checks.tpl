@@ -86,7 +86,7 @@
 
 {{- /* Bitnami's servers do not reconfigure, so two member lists could each find a majority. */ -}}
 {{- define "zookeeper.checkUpgrade" -}}
-{{- with include "zookeeper.liveSet" . | fromYaml -}}
+{{- with include "zookeeper.liveServers" . | fromYaml -}}
 {{- $variables := include "zookeeper.liveVariables" $ | fromYaml -}}
 {{- $isTheirs := hasKey $variables "ZOO_SERVERS" -}}
 {{- $layout := get (.metadata.annotations | default dict) "zabra/layout" | default (ternary "bitnami" "zabra" $isTheirs) -}}

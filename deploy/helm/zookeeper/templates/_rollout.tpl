@@ -80,7 +80,7 @@
 
 {{- /* The servers keep the ports of their stored member list. Client port 0 means TLS only. */ -}}
 {{- define "zookeeper.checkPorts" -}}
-{{- $live := (include "zookeeper.liveSet" . | fromYaml).spec | default dict -}}
+{{- $live := (include "zookeeper.liveServers" . | fromYaml).spec | default dict -}}
 {{- $claim := printf "data-%s-%s" (include "zookeeper.fullname" .) (include "zookeeper.firstOrdinal" .) -}}
 {{- if and .Values.persistence.enabled (or (int $live.replicas) (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $claim)) -}}
 {{- range $flag, $key := dict "client" "client" "quorum" "follower" "election" "election" -}}

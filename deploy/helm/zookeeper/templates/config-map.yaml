@@ -17,3 +17,7 @@ data:
   {{- /* The scaling hook reads the size before a change from here. A stopped ensemble keeps its
   size, so that a rollback cannot start it with fewer pods. */}}
   replicas: {{ include "zookeeper.stoppedSize" . | default (toString (int .Values.replicaCount)) | quote }}
+  {{- with include "zookeeper.logins" . | fromYaml }}
+  {{- /* For checkLeftData, in case the StatefulSet is deleted. */}}
+  logins: {{ keys . | sortAlpha | join " " | quote }}
+  {{- end }}

@@ -37,7 +37,7 @@ data:
 {{- if and $login.password (ne $own $login.password) }}
 {{- fail (printf "auth.%s gives the user %q two different passwords" $kind $login.user) }}
 {{- end }}
-{{- $live := (include "zookeeper.liveSet" $ | fromYaml).spec | default dict }}
+{{- $live := (include "zookeeper.liveServers" $ | fromYaml).spec | default dict }}
 {{- $isInUse := and (eq $kind "quorum") $before (gt (int $live.replicas) 1) (contains (quote $login.secret) (toJson $live)) }}
 {{- if and $isInUse $kept (ne $own (get $kept $login.user)) }}
 {{- fail "The running members would refuse the new login of auth.quorum. First add it to serverUsers as a second user, then make that learnerUser; see docs/helm.md" }}

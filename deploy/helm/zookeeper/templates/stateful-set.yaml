@@ -3,6 +3,7 @@
 {{- include "zookeeper.checkUpgrade" . }}
 {{- include "zookeeper.checkDirectories" . }}
 {{- include "zookeeper.checkLeftClaims" . }}
+{{- include "zookeeper.checkLeftData" . }}
 {{- include "zookeeper.checkExisting" . }}
 {{- include "zookeeper.checkPorts" . }}
 {{- include "zookeeper.checkRollout" . }}
