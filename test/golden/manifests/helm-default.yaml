@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 22cf033bd45c8c6f
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources fd9a0867b2972d9f
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1

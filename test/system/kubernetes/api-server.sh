@@ -284,6 +284,11 @@ kubectl patch statefulset e-zookeeper --subresource status \
   --patch '{"status": {"replicas": 1, "readyReplicas": 1}}' >/dev/null
 says 'or by another claim while it is in use' 'running on the claim own' 'upgrade e' \
   '--set replicaCount=1,persistence.existingClaim=other'
+variable='extraEnvVars[0].name=ALLOW_ANONYMOUS_LOGIN,extraEnvVars[0].value=yes'
+says 'a variable cannot lift a required login' 'would override' 'install t' \
+  "--set auth.client.enabled=true,$variable"
+check 'it may agree with the values' \
+  rendered --set "auth.client.enabled=true,auth.client.required=false,$variable"
 says 'a misspelt source range is refused' 'would restrict nothing' 'install t' \
   '--set service.loadBalancerSourceRange={10.0.0.0/8}'
 claim data-logs-zookeeper-0

@@ -66,7 +66,14 @@ securityContext: {{- include "zookeeper.securityContext" (dict "root" . "context
 {{- end -}}
 {{- end -}}
 {{- with $flags }}{{ $_ := set $env "CLIENT_JVMFLAGS" (join " " .) }}{{ end -}}
-{{- range .extra }}{{ $_ := unset $env .name }}{{ end -}}
+{{- range .extra -}}
+{{- $isOn := has (toString .value | lower) (list "yes" "true" "1") -}}
+{{- $isSwitch := has .name (list "ALLOW_ANONYMOUS_LOGIN" "ZOO_ENABLE_AUTH" "ZOO_ENABLE_QUORUM_AUTH") -}}
+{{- if and $isSwitch (hasKey $env .name) (or .valueFrom (ne $isOn (eq (get $env .name) "yes"))) -}}
+{{- fail (printf "%s in extraEnvVars would override the values under auth. Remove the variable. To admit anonymous clients, set auth.client.required=false" .name) -}}
+{{- end -}}
+{{- $_ := unset $env .name -}}
+{{- end -}}
 {{- $list := list -}}
 {{- range $name, $value := $env }}{{ $list = append $list (dict "name" $name "value" $value) }}{{ end -}}
 {{- concat $list (.extra | default list) | toYaml -}}
