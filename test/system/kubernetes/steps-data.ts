@@ -169,7 +169,11 @@ async function users(tutorial: Tutorial): Promise<void> {
     step.matches('the columns', stdout, head);
     const first = /^4 S zookeep\+ +1 +0 .*start-zookeeper --servers=3/m;
     step.matches('process 1 is the entry point, of zookeeper', stdout, first);
-    step.matches('the server is its child', stdout, /^\d S zookeep\+ +\d+ +1 .* java .*server/m);
+    step.matches(
+      'the server is its child',
+      stdout,
+      /^\d [RSD] zookeep\+ +\d+ +1 .* java .*server/m,
+    );
   });
   await transcript.step('T22', 'the directory', async (step) => {
     const text = tutorial.page.command('kubectl exec -ti zk-0 -- ls -ld /var/lib/zookeeper/data');
