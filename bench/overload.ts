@@ -3,7 +3,7 @@
  * follower, on three servers of ours and three of Apache's in alternating rounds. It fails if ours
  * hold an election or lose a session or a connection; a missed latency goal is only reported.
  *
- *   npm run bench:overload -- --only SCENARIO --rounds N (5) --seconds S (3)
+ *   npm run bench:overload -- --only SCENARIO --rounds N (5, or 21 for reconnects) --seconds S (3)
  */
 
 import { type ChildProcess, fork } from 'node:child_process';
@@ -37,11 +37,10 @@ const PROBE_NICENESS = -20;
 const { values } = parseArgs({
   options: {
     only: { type: 'string' },
-    rounds: { type: 'string', default: '5' },
+    rounds: { type: 'string' },
     seconds: { type: 'string', default: '3' },
   },
 });
-const rounds = numberOf('rounds', values.rounds, 1);
 const roundMs = numberOf('seconds', values.seconds, 0.5) * 1000;
 const chosen = SCENARIOS.filter(({ name }) => values.only === undefined || name === values.only);
 if (chosen.length === 0) {
@@ -180,6 +179,9 @@ function report({ name, what, goal }: Scenario, ours: Contender, apache: Contend
 
 console.log(`Zabra on Node ${process.versions.node} against Apache 3.9.5 on ${javaVersion()}`);
 for (const scenario of chosen) {
+  // The ratios of single reconnect rounds differ by a factor of ten, so their median needs more.
+  const roundsDefault = scenario.name === 'reconnects' ? '21' : '5';
+  const rounds = numberOf('rounds', values.rounds ?? roundsDefault, 1);
   const ours = await Contender.create('zabra');
   const apache = await Contender.create('apache-3.9.5');
   try {
