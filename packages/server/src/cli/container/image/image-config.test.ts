@@ -207,7 +207,7 @@ describe('logins from variables', () => {
       `Server {\n  ${module}\n  user_bob="b0b"\n  user_ann="4nn";\n};\n` +
         `Client {\n  ${module}\n  username="bob"\n  password="b0b";\n};\n`,
     );
-    assert.match(zooCfg, /^authProvider\.1=.*SASLAuthenticationProvider$/m);
+    assert.match(zooCfg, /^authProvider\.sasl=.*SASLAuthenticationProvider$/m);
     assert.match(zooCfg, /^sessionRequireClientSASLAuth=true$/m);
     assert.ok(flags.includes('-Djava.security.auth.login.config=/conf/zoo_jaas.conf'));
     assert.ok(!zooCfg.includes('b0b'));

@@ -36,7 +36,8 @@ function clientLogins(variables: ImageVariables): Logins {
   return {
     jaas: serverSection('Server', users) + (user === '' ? '' : login('Client', user, password)),
     lines: [
-      `authProvider.1=${PROVIDER}`,
+      // Not numbered: the operator may use any number for another provider.
+      `authProvider.sasl=${PROVIDER}`,
       ...(variables.isOn('ALLOW_ANONYMOUS_LOGIN') ? [] : ['sessionRequireClientSASLAuth=true']),
     ],
   };

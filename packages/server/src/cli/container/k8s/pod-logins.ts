@@ -17,10 +17,7 @@ const JAAS_FILE = '/tmp/zabra-jaas.conf';
 export function withLoginLines(base: string, environment: Variables): string {
   const present = parseProperties(base);
   const { lines } = logins(new ImageVariables(environment));
-  // The operator may have used the same number for another provider.
-  const missing = lines
-    .map((line) => line.replace(/^authProvider\.\d+/, 'authProvider.sasl'))
-    .filter((line) => !present.has(line.slice(0, line.indexOf('='))));
+  const missing = lines.filter((line) => !present.has(line.slice(0, line.indexOf('='))));
   return `${missing.map((line) => `${line}\n`).join('')}${base}`;
 }
 
