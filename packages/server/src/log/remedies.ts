@@ -23,5 +23,6 @@ const STANDALONE: Readonly<Record<Loss, string>> = {
 };
 
 export function withRemedy(reason: string, loss: Loss, isEnsemble: boolean): string {
-  return `${reason}. ${isEnsemble ? FROM_LEADER : STANDALONE[loss]}`;
+  const sentence = /[.!]$/.test(reason) ? reason : `${reason}.`;
+  return `${sentence} ${isEnsemble ? FROM_LEADER : STANDALONE[loss]}`;
 }
