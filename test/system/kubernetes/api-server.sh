@@ -73,6 +73,17 @@ for release in ac0d74e 3476f35; do
   done
 done
 
+# The permissions that docs/helm.md lists are sufficient.
+kubectl create role writer --verb=get,list,watch,create,update,patch,delete \
+  --resource=statefulsets,services,configmaps,secrets,poddisruptionbudgets,jobs >/dev/null
+kubectl create role reader --verb=get,list --resource=pods,persistentvolumeclaims >/dev/null
+for role in writer reader; do
+  kubectl create rolebinding $role --role $role --user deployer >/dev/null
+done
+for command in install upgrade; do
+  check "$command with a limited role" helm $command limited $CHART --kube-as-user deployer
+done
+
 passwords() { kubectl get secret my-zookeeper-{admin,client-auth} --output jsonpath='{..data}'; }
 check 'an install with SASL' helm install my $CHART --set auth.client.enabled=true
 before=$(passwords)
