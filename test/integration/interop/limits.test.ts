@@ -65,7 +65,7 @@ async function exceedQuotas(kind: ServerKind): Promise<string[]> {
   return seen;
 }
 
-it('quotas give the same replies, metrics and warnings as in Apache 3.9.5', async () => {
+it('L4: quotas give the same replies, metrics and warnings as in Apache 3.9.5', async () => {
   const [theirs, ours] = await Promise.all([exceedQuotas('apache-3.9.5'), exceedQuotas('zabra')]);
   assert.ok(theirs.includes('zk_app_quota_exceeded_error_per_namespace\t4'), theirs.join('\n'));
   assert.deepEqual(ours, theirs);
@@ -77,7 +77,7 @@ async function zabra(command: string, { clientPort }: ServerProcess): Promise<st
   return (await promisify(execFile)(process.execPath, args).catch((error) => error)).stdout;
 }
 
-it('a mixed ensemble survives sequence counter exhaustion, and top identifies Apache', async () => {
+it('L8: a mixed ensemble survives a full sequence counter, and top identifies Apache', async () => {
   const kinds = ['zabra', 'zabra', 'apache-3.9.5'] as const;
   await TestEnsemble.run({ kinds, extra: ['4lw.commands.whitelist=*,topp'] }, async (ensemble) => {
     const [one, two, apache] = ensemble.servers as [ServerProcess, ServerProcess, ServerProcess];

@@ -11,7 +11,7 @@ import { ROOT } from './server-process.ts';
 
 const JUTE_MAXBUFFER = 200_000_000;
 
-test('a session with 300,000 ephemerals expires without an election', async () => {
+test('L6: a session with 300,000 ephemerals expires without an election', async () => {
   const extra = ['maxSessionTimeout=4000', 'snapCount=1000000'];
   await TestEnsemble.run({ kinds: ['zabra', 'zabra', 'zabra'], extra }, async (ensemble) => {
     await ensemble.start();
@@ -29,7 +29,7 @@ function shell(servers: string, flags: string, ...words: string[]) {
   });
 }
 
-test('a child list of 73 MB is listed and deleted once jute.maxbuffer allows it', async () => {
+test('L5: a child list of 73 MB is listed and deleted once jute.maxbuffer allows it', async () => {
   const environment = { JVMFLAGS: `-Djute.maxbuffer=${JUTE_MAXBUFFER}` };
   await TestEnsemble.run({ kinds: ['zabra'], environment }, async (ensemble) => {
     await ensemble.start();

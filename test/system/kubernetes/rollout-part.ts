@@ -13,7 +13,7 @@ export async function rolloutPart(fixture: Fixture): Promise<void> {
   await Release.run(fixture, ['my', 'rollout'], 3, async (release) => {
     const { pods, set } = release;
     const twoReady = `wait sts/${set} --for=jsonpath={.status.readyReplicas}=2 --timeout=120s`;
-    await transcript.step('U01', 'an upgrade corrects an invalid configuration', async (step) => {
+    await transcript.step('R01', 'an upgrade corrects an invalid configuration', async (step) => {
       const values = `image.registry=${REGISTRY},extraConfig=tickTime=soon`;
       await release.helm(step, `install my ${CHART} --set ${values}`);
       await pods.until('a failed start', SECONDS_MAX, () =>
@@ -24,7 +24,7 @@ export async function rolloutPart(fixture: Fixture): Promise<void> {
       const { output } = await release.exec(step, 0, 'zkCli.sh create /corrected');
       step.matches('the ensemble accepts writes', output, /^Created /m);
     });
-    await transcript.step('U02', 'an old pod restarts during a stalled rollout', async (step) => {
+    await transcript.step('R02', 'an old pod restarts during a stalled rollout', async (step) => {
       await release.upgrade(step, 'tls.client.enabled=true,tls.existingSecret=misspelt');
       await release.kubectl(step, twoReady);
       await release.kubectl(step, `delete pod ${set}-0`);
@@ -35,7 +35,7 @@ export async function rolloutPart(fixture: Fixture): Promise<void> {
       await release.upgrade(step, 'tls.client.enabled=false');
       await release.rolledOut(step, 3);
     });
-    await transcript.step('U03', 'no pod is replaced while another is down', async (step) => {
+    await transcript.step('R03', 'no pod is replaced while another is down', async (step) => {
       await release.upgrade(step, 'updateStrategy.type=OnDelete,image.tag=missing');
       await release.kubectl(step, `delete pod ${set}-0`);
       await release.kubectl(step, twoReady);
@@ -58,7 +58,7 @@ export async function rolloutPart(fixture: Fixture): Promise<void> {
 
 async function correctImage(release: Release): Promise<void> {
   const title = 'the notes name the pods that a rollout cannot replace';
-  await release.fixture.transcript.step('U05', title, async (step) => {
+  await release.fixture.transcript.step('R05', title, async (step) => {
     const values = `image.registry=${REGISTRY},image.tag=missing,auth.quorum.enabled=true`;
     await release.helm(step, `install my ${CHART} --set ${values}`);
     await release.pods.until('three pods', SECONDS_MAX, () => release.pods.now.size === 3);
@@ -72,7 +72,7 @@ async function correctImage(release: Release): Promise<void> {
 
 async function recoverFromOneVolume(release: Release): Promise<void> {
   const { fixture, set } = release;
-  await fixture.transcript.step('U06', 'recovery from one volume, as documented', async (step) => {
+  await fixture.transcript.step('R06', 'recovery from one volume, as documented', async (step) => {
     await release.exec(step, 1, 'zkCli.sh create /survivor kept');
     const query = `get pod/${set}-1 -o jsonpath={.spec.containers[0].image}`;
     const image = (await release.kubectl(step, query)).output.trim();
@@ -98,7 +98,7 @@ async function recoverFromOneVolume(release: Release): Promise<void> {
 
 async function orderedRollout(release: Release): Promise<void> {
   const title = 'with OrderedReady, a pod that cannot rejoin stops the rollout';
-  await release.fixture.transcript.step('U04', title, async (step) => {
+  await release.fixture.transcript.step('R04', title, async (step) => {
     const values = `image.registry=${REGISTRY},podManagementPolicy=OrderedReady`;
     await release.helm(step, `install my ${CHART} --set ${values}`);
     await release.rolledOut(step, 3);

@@ -47,7 +47,7 @@ async function knownName() {
 }
 
 describe('NameResolver without DNS', () => {
-  it('uses the last known address, warns once, and updates it when DNS recovers', async () => {
+  it('L7: uses the last known address, warns once, and updates it when DNS recovers', async () => {
     const { resolver, answered, warnings } = await knownName();
     for (let round = 0; round < 2; round++) {
       assert.equal(await answered(resolver.resolve('zk'), 'EAI_AGAIN'), '10.0.0.1');

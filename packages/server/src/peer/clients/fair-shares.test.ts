@@ -34,7 +34,7 @@ function pipeline(client: FixtureClient, count: number, path: string): void {
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, n) => n + 1);
 
 describe('fair shares', () => {
-  it('serve a light client and one large read from ten flooding clients in each turn', () => {
+  it('L9: serve a light client and one large read from ten flooding clients in each turn', () => {
     const fixture = bedWith({ '/large': LARGE, '/small': 10 });
     const floods = upTo(10).map(() => fixture.client());
     const light = fixture.client();
