@@ -7,7 +7,7 @@
  * of epoch, however, the counter restarts. Suppose that 5:1 (epoch:counter) comes after 4:7. The
  * log may be complete, or 4:8 to 4:20 may be missing. To reveal such a gap, a log file that begins
  * an epoch stores the zxid of the preceding transaction. This stored zxid is called a link
- * (`log-format`). Files written by Apache or by releases before 0.3.0 have no link.
+ * (`log-format`). Files written by Apache ZooKeeper or by Zabra before 0.3.0 have no link.
  */
 
 import { counterOf, ZXID_NONE, zxidToHex } from '@zabra/protocol';

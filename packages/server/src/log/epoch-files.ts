@@ -8,8 +8,9 @@
  * - For `currentEpoch` it errs on the low side, because too high a value could let a server with
  *   old data win an election. It uses E, the epoch of the server's last transaction.
  *
- * Using E is safe even if the real `currentEpoch` was E + 1, because every server in epoch E + 1
- * has all of this server's transactions. If it may have been higher, an error is returned.
+ * Using E is safe even if the lost `currentEpoch` was E + 1, because every server in epoch E + 1
+ * has all of this server's transactions. If the lost value may have been higher than E + 1, there
+ * is no safe replacement, and this module returns an error.
  */
 
 import { assert, EPOCH_MAX, epochOf, utf8Decode } from '@zabra/protocol';

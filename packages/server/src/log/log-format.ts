@@ -11,8 +11,9 @@
  *            byte     0x42 ('B')
  *
  * To detect missing transactions between files, Zabra reuses the database ID field for the zxid of
- * the last transaction before this file. The code calls this zxid the link. The field holds a zero
- * bit, a 10-bit checksum of the zxid, and the 53-bit zxid. It is 0 in a file without a link.
+ * the last transaction before this file. The code calls this zxid the link. The field holds
+ * `checksum << 53 | epoch << 32 | counter`, where `checksum` is a 10-bit checksum of the link. The
+ * field is 0 in a file without a link.
  */
 
 import {

@@ -1,8 +1,8 @@
 /**
  * Limits the disk space that damaged log files and snapshots take up. When the server repairs its
  * data, it keeps the replaced files for inspection, as `zabra.damaged.<repair number>.<name>`. This
- * module deletes the oldest of these files once they exceed five repairs or 1 GiB. The files of the
- * latest repair are always kept.
+ * module deletes the oldest of these files, so that the remaining ones come from at most five
+ * repairs and total at most 1 GiB. The files of the latest repair are always kept.
  */
 
 import type { DiskDirectory, DiskReader } from './disk.ts';

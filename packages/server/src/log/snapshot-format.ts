@@ -16,7 +16,8 @@
  * own settings and could misread it as a digest.
  *
  * The database ID is normally -1, and Apache ignores it. When Zabra omits both optional sections,
- * it stores the snapshot's zxid there instead, encoded as in a log file's header (`log-format.ts`).
+ * it stores the snapshot's zxid in the database ID field, encoded as in a log file's header
+ * (`log-format.ts`).
  */
 
 import {

@@ -2,9 +2,9 @@
  * Decides when to roll the transaction log and take a snapshot (storage-and-config.md 4.4). A
  * snapshot is due when the log has grown by `snapCount` entries or by a configured number of bytes.
  *
- * Snapshots of a large tree are expensive. After `snapCount` entries, the snapshot is therefore
- * postponed until the log has grown by the size of the last snapshot, or by `snapCountMax` entries,
- * whichever comes first.
+ * Snapshots of a large tree are expensive, so reaching `snapCount` is not always enough. The log
+ * must also have grown by as many bytes as the last snapshot contains, or by `snapCountMax`
+ * entries.
  *
  * Each threshold is reduced at random by up to 50%, so that the members of an ensemble do not all
  * write snapshots at once.

@@ -13,8 +13,8 @@
  * An exchange allows one attempt. After it has succeeded or failed, any further token is rejected.
  *
  * SASL lets the sender ask to act as another user, by giving an authorization ID. As in Apache
- * ZooKeeper, this is never granted: a client is still identified by its own user name, and a server
- * that asks for it is rejected.
+ * ZooKeeper, this request is never granted. A client that makes it is still identified by its own
+ * user name. An ensemble member that makes it fails authentication.
  */
 
 import {

@@ -1,11 +1,12 @@
 /**
  * filteredList (500) and filteredListWithStatsAndData (506) from ClickHouse Keeper: list children
- * like getChildren2, but with a filter. Optionally, the reply includes each child's getData result.
+ * like getChildren2, but can select only the persistent or only the ephemeral children. Optionally,
+ * the reply includes each child's getData result.
  *
- * Listing the names requires READ permission on the parent. If the reply would reveal more than the
- * names, the client also needs READ permission on every child, and one unreadable child fails the
- * whole request. A watch behaves like a getChildren watch and ignores the filter. Based on Keeper's
- * `ZooKeeperListRequest`.
+ * Listing the names requires READ permission on the parent. If the request filters the children or
+ * asks for their Stats or data, the client also needs READ permission on every child, and one
+ * unreadable child fails the whole request. A watch behaves like a getChildren watch and ignores
+ * the filter. Based on Keeper's `ZooKeeperListRequest`.
  */
 
 import { ErrorCode, type JuteWriter, ListType, OpCode, Perms } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * Encodes the four kinds of reply body that write operations use (client-protocol.md 4). The Stat
- * is read from the current tree, which is correct because a reply is written before the next
- * transaction is applied.
+ * Encodes the body of the reply to a write operation: nothing, a path, a Stat, or a path and a Stat
+ * (client-protocol.md 4). The Stat is read from the current tree, which is correct because a reply
+ * is written before the next transaction is applied.
  */
 
 import { assert, ErrorCode, type JuteWriter } from '@zabra/protocol';

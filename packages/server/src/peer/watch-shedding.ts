@@ -1,7 +1,7 @@
 /**
- * Frees memory on a server that is about to run out, by disconnecting the clients whose watches use
- * the most (ADR 33). The server cannot rely on the leader to stop sending it writes: watches are
- * not replicated, so the other members may still have plenty of memory.
+ * Frees memory when the server has almost none left, by disconnecting the clients whose watches use
+ * the most memory (ADR 33). The server cannot rely on the leader to stop sending it writes: watches
+ * are not replicated, so the other members may still have plenty of memory.
  */
 
 import type { ClientConnection } from './clients/client-connection.ts';

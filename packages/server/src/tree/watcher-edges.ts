@@ -3,8 +3,9 @@
  * edge, is a 32-bit reference to a watch in `watch-records.ts`. The table uses linear probing and
  * backward-shift deletion, and grows by 25% at a time.
  *
- * Each table salts its hashes differently. Without the salt, filling one table in the slot order of
- * another would take quadratic time. That order arises when freed watch records are reused.
+ * Each table salts its hashes differently. Without the salt, inserting keys in the order in which
+ * another table stored them would cause long runs of collisions and take quadratic time. Keys can
+ * arrive in that order because they are addresses of records, and freed records are reused.
  *
  * Invariants:
  * - At least a quarter of the slots are empty (0).

@@ -3,9 +3,9 @@
  * servers form a majority, they could elect a leader whose tree is empty.
  *
  * Each election vote therefore says whether its sender has data that clients wrote, and this file
- * tracks which members do. Empty servers do not form an ensemble while they know of such a member.
- * If they have already formed one, and no client has written to it, they discard their empty tree
- * and copy that member's data.
+ * tracks the members that have such data. Empty servers do not form an ensemble of their own
+ * while they know of a member with data. If they discover that member only after forming one, and
+ * no client has written to them yet, they discard their empty tree and copy the member's data.
  */
 
 import { epochOf, ServerState, SID_NONE, ZXID_NONE } from '@zabra/protocol';

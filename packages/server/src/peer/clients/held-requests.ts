@@ -2,11 +2,13 @@
  * Queues the requests that must wait because too many writes are in flight. The requests of one
  * session keep their order, but a small write need not wait for other clients' large writes.
  *
- * The queue alternates between two rules. It releases the oldest request, so that none starves.
- * It then releases up to the same number of bytes from the sessions that have queued the least.
+ * The queue alternates between two steps. First, it releases the oldest request, so that no request
+ * starves. Then it releases requests from the sessions that have queued the fewest bytes, as long
+ * as these requests together are no larger than that oldest request.
  *
- * Once `peek` has returned a request, no other overtakes it. A large write needs the writes in
- * flight to finish, which a steady stream of small ones would otherwise prevent.
+ * Once `peek` has returned a request, that request stays at the head of the queue. A large write
+ * must wait for the writes in flight to finish, and could wait forever if small writes kept
+ * overtaking it.
  */
 
 interface OfSession {

@@ -1,10 +1,11 @@
 /**
- * Limits how many reconnecting sessions wait for the leader's confirmation at once. Without a
- * limit, every short pause collects hundreds of handshakes. They then move between the members as
- * one batch, and other clients' writes wait behind that batch at each step.
+ * Limits how many sessions of reconnecting clients this server asks the leader to revalidate at
+ * once. Further handshakes wait in a queue. Without the limit, hundreds of handshakes could pile up
+ * during a short stall. Each member would then process them as one batch, which would delay other
+ * clients' writes.
  *
- * The limit must not endanger a session, even if the leader is slow or far away. A request
- * therefore waits for only a small part of its session timeout.
+ * Queuing must not cause a session to expire, even if the leader is slow or far away. A handshake
+ * therefore bypasses the limit once it has waited for a small fraction of its session timeout.
  */
 
 import { type ConnectRequest, RingQueue } from '@zabra/protocol';

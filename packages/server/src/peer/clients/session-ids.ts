@@ -1,7 +1,8 @@
 /**
- * Generates session IDs (client-protocol.md 2.1). An ID consists of the server ID (the high byte),
- * 40 bits of a millisecond clock, and a 16-bit counter. When the counter overflows, it carries into
- * the clock bits. The clock is the wall clock, so that IDs do not repeat after a reboot.
+ * Generates session IDs (client-protocol.md 2.1). An ID has the layout
+ * `serverId << 56 | clock << 16 | counter`, where `clock` is the low 40 bits of the generator's
+ * start time in milliseconds. When the counter overflows, it carries into the clock bits. The clock
+ * is the wall clock, so that IDs do not repeat after a reboot.
  */
 
 const CLOCK_SPAN = 2 ** 40;

@@ -1,7 +1,7 @@
 /**
- * Stops a client from retrying forever against a standalone server that is behind the client, for
- * example after data loss. A server must refuse a client that has seen a newer zxid than its own.
- * The client may have no other server to try, so this server tells it that its session has expired.
+ * Stops a client from retrying forever when it has seen a newer zxid than this standalone server
+ * has, for example after the server lost data. The server must refuse such a client, but the client
+ * may have no other server to try. The server therefore reports the session as expired.
  *
  * - If the client's zxid came from a standalone server (epoch 0), the session expires immediately.
  * - If the zxid came from an ensemble, this server may have been started standalone by mistake. The

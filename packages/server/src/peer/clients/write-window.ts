@@ -3,9 +3,9 @@
  * (ADR 34). A bulk writer is a client that sends many writes without waiting for the replies. The
  * limit applies only to bulk writers, and only while other clients are also writing.
  *
- * The limit is the measured commit rate times a small multiple of the lowest commit latency, like
- * the congestion window in TCP's BBR. This keeps the disks and the network busy without building a
- * long queue.
+ * Like the congestion window in TCP's BBR, the limit is computed from measurements. It is roughly
+ * `commit rate * 3 * lowest commit latency`. This keeps the disks and the network busy without
+ * building a long queue.
  */
 
 /** A connection with this many unanswered requests counts as pipelining for this long. */

@@ -1,6 +1,7 @@
 /**
- * Strangers: warns about hosts that use the wrong protocol for a port. Such hosts tend to retry (a
- * health checker does so every few seconds), so warnings are rate-limited per host.
+ * Strangers: logs a warning when a host connects to one of this server's ports with the wrong
+ * protocol. Such hosts tend to retry (a health checker does so every few seconds), so warnings are
+ * rate-limited per host.
  */
 
 import type { ForeignProtocol } from '@zabra/protocol';

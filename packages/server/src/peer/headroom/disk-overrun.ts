@@ -1,9 +1,11 @@
 /**
- * Decides when a follower disconnects from its leader to replace its transaction log with a
- * snapshot (ADR 33). It must not do so while the quorum depends on it. In that case, the leader
- * refuses writes as soon as the follower reports a full disk. The follower therefore leaves only
- * if the leader has kept sending writes for a while after that report, or if its disk reserve is
- * almost used up.
+ * Decides when a follower whose disk is nearly full disconnects from the leader to free space. On
+ * rejoining, the follower replaces its transaction log with a snapshot from the leader (ADR 33).
+ *
+ * The follower must not disconnect while it is needed for a quorum. It infers this from how the
+ * leader reacts to its report of a full disk: a leader that needs the follower starts refusing
+ * writes immediately. The follower therefore disconnects only if writes keep arriving for a while
+ * after the report, or if its emergency reserve of disk space is almost used up.
  */
 
 import { Demand } from '../../ops/demand.ts';

@@ -1,7 +1,7 @@
 /**
  * Transfers leadership away from a leader whose disk stays full (ADR 33). A leader refuses the
- * writes that it cannot store, so its disk would otherwise block an ensemble whose other members
- * have enough space.
+ * writes that it cannot store. Without the transfer, one full disk would block writes for the whole
+ * ensemble, even if the other members had enough space.
  */
 
 import type { QuorumHeadroom } from './quorum-headroom.ts';

@@ -1,7 +1,7 @@
 /**
  * Decides whether this server may become the leader. A server must not lead if its data is damaged
- * or may be incomplete (ADR 31 and 32). Such a server still votes, but only for a candidate that
- * has every transaction that this server may have acknowledged.
+ * or may be incomplete (ADR 31 and 32). If this server is in that state, it still votes, but only
+ * for a candidate whose log contains all the transactions that this server may have acknowledged.
  */
 
 import { COUNTER_MAX, makeZxid, zxidToHex } from '@zabra/protocol';

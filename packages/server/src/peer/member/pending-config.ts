@@ -3,10 +3,10 @@
  * candidate may then be a newly added server, and members that never received the new configuration
  * would ignore that candidate.
  *
- * A member whose transaction log has the new configuration therefore sends a copy with each
- * vote, provided that a quorum of the new voters is reachable. A receiver whose log is behind
- * adopts the configuration for this election only, and only while incoming votes carry it. The
- * receiver does not forward the configuration and does not use it if it wins the election.
+ * A member whose transaction log has the new configuration therefore attaches it to each vote,
+ * provided that quorums of both the old and the new voters are reachable. A receiver whose log is
+ * behind adopts the configuration for this election only, and only while incoming votes carry it.
+ * The receiver never forwards the adopted configuration, and discards it on becoming the leader.
  *
  * The newly added server may win but be unreachable. A receiver that fails to join the winner
  * therefore ignores the new configuration for the first five seconds of the next election.

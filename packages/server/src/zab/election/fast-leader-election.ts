@@ -7,8 +7,8 @@
  * - A quorum replies that it already follows a leader, and that leader confirms that it is leading.
  *   This is how a server joins a running ensemble.
  *
- * The server sends no votes until it has synced its transaction log, because they could be
- * outdated. Votes that arrive in the meantime are buffered, so that they need not be sent again.
+ * The server sends no votes until it has synced its transaction log, because an earlier vote could
+ * be outdated. Votes that arrive in the meantime are buffered, so that they need not be sent again.
  */
 
 import { ServerState, SID_NONE, ZXID_MIN, ZXID_NONE, zxidToHex } from '@zabra/protocol';

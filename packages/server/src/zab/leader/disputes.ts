@@ -3,8 +3,9 @@
  * (ADR 32). Until this is decided, both keep their data, and the follower acknowledges nothing.
  *
  * The leader compares the digests of all voters. A digest wins if a quorum has computed it
- * independently. Otherwise, the results of earlier digest checks decide: a tree that passed beats
- * one that was never checked, which beats one that failed. The leader wins a tie.
+ * independently, rather than by copying a disputed tree. If neither digest has a quorum, the
+ * results of earlier digest checks decide: a tree that passed beats one that was never checked,
+ * which beats one that failed. The leader wins a tie.
  *
  * There are two exceptions, in which only a quorum can decide:
  * - Both trees passed an earlier check.
