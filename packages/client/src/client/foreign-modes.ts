@@ -1,8 +1,8 @@
 /**
  * Rejects `create` options that specify the create mode in the style of another client library,
  * such as `mode: 'EPHEMERAL'` or `flags: 1`. Ignoring such an option would silently create a
- * persistent znode. The option is tolerated if the call also sets this client's equivalent, such as
- * `ephemeral: true`.
+ * persistent znode. The other library's option is tolerated if the call also sets this client's
+ * equivalent, such as `ephemeral: true`.
  */
 
 import { convert, converting, isObject, type Rule } from '../session/value-rules.ts';

@@ -1,6 +1,7 @@
 /**
  * A Hold represents the ownership of a lock, a semaphore lease or a claimed queue item. The Hold's
- * AbortSignal fires as soon as another client may have become the owner. This happens in two cases:
+ * AbortSignal fires as soon as it is possible that another client has become the owner. This
+ * happens in two cases:
  * - The owner's ephemeral znode is deleted.
  * - No server has answered for so long that the session may have expired.
  */

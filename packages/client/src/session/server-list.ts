@@ -2,7 +2,8 @@
  * ServerList decides which server to connect to next, and how long to wait before connecting.
  *
  * - The list is shuffled once, and the servers are then tried in turn without a pause.
- * - If all servers fail, the client pauses. The maximum pause doubles each time, up to one second.
+ * - If all servers fail, the client pauses. The maximum pause doubles after each failed pass
+ *   through the list, up to one second.
  * - Each pause is a random 50% to 100% of that maximum, so clients reconnect at different times.
  * - After an established connection is lost, the client waits at most 20 ms.
  *

@@ -6,7 +6,8 @@
  * 3. `bytes`: send data on the open connection.
  * 4. `happenings`: deliver replies, watch events and state changes to the application.
  *
- * `happenings` is in arrival order, so a watch event precedes any reply that shows the same change.
+ * `happenings` is in arrival order, so a watch event precedes any reply that reflects the change
+ * that triggered the event.
  */
 
 import type { JuteWriter } from '@zabra/protocol';

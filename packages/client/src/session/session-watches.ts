@@ -1,8 +1,8 @@
 /**
  * SessionWatches manages the watches of the session state machine. It turns notifications into
- * events for watchers. When a request sets a watch, the watch becomes active only once the reply
- * arrives. SessionWatches also removes watches, and restores all watches on a new connection. See
- * client-protocol.md 11 and 18.
+ * events for watchers. When a request sets a watch, the watch does not become active until the
+ * reply arrives. SessionWatches also removes watches, and restores all watches on a new connection.
+ * See client-protocol.md 11 and 18.
  */
 
 import {

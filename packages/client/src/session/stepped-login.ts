@@ -2,9 +2,10 @@
  * SteppedLogin decides after each step of a SASL login whether the login continues, has succeeded
  * or has failed. The tokens come from a mechanism that the application supplies.
  *
- * An OK reply without a token is ambiguous. A server sends it after a successful login, but also if
- * it has no SASL support or tolerates failed logins. The reply therefore counts as success only if
- * the mechanism has completed its exchange. See client-protocol.md 13.6.
+ * An OK reply without a token is ambiguous. A server sends this reply after a successful login. A
+ * server also sends it if the server has no SASL support, or tolerates a failed login. The reply
+ * therefore counts as success only if the mechanism has completed its exchange. See
+ * client-protocol.md 13.6.
  */
 
 import { ErrorCode } from '@zabra/protocol';

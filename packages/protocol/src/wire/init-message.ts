@@ -8,7 +8,7 @@
  *   bytes address  the sender's election `host:port`; in version 2, a list joined by `|`
  *
  * The decoder drops wildcard addresses such as 0.0.0.0. A server older than 3.5 sends only its ID,
- * so a first long that is not negative is read as the ID.
+ * without a version. If the first field is not negative, the decoder therefore reads it as the ID.
  */
 
 import { formatHostPort, type HostPort, isEveryHost, parseHostPort } from '../base/host.ts';

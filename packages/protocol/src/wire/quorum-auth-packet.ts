@@ -1,7 +1,7 @@
 /**
  * Encodes and decodes QuorumAuthPacket, which carries one step of the SASL login between two
- * servers. The login comes first on the quorum port, and follows the initial message (INIT) on the
- * election port. The packet has no length prefix:
+ * servers. On the quorum port, the login precedes all other messages. On the election port, it
+ * follows the initial message (INIT). The packet has no length prefix:
  *
  *   long   magic   a constant that identifies this kind of packet
  *   int    status  in progress (0), success (1) or error (-1)

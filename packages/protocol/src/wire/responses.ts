@@ -3,8 +3,8 @@
  * listed here have no reply body (client-protocol.md 4).
  *
  * Zabra's servers never write null strings or vectors in a reply body, because several clients
- * cannot decode them. If another server sends one, it is decoded as empty. Znode data, in contrast,
- * can be null and is decoded as null.
+ * cannot decode them. A null string or vector from another server implementation is decoded as
+ * empty. Znode data, in contrast, can be null and is decoded as null.
  */
 
 import { acls, stat } from './fields.ts';

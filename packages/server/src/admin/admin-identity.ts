@@ -1,8 +1,8 @@
 /**
  * Determines the `x509` identity of a caller of the AdminServer. The AdminServer's TLS port
  * verifies certificates against the quorum truststore. This file also verifies the certificate
- * against the client truststore, as Apache ZooKeeper does. Otherwise, the quorum's CA could issue a
- * certificate that impersonates any client, including the super user
+ * against the client truststore, as Apache ZooKeeper does. Without this second check, the quorum's
+ * CA could issue a certificate that impersonates any client, including the super user
  * (`X509AuthenticationProvider.superUser`).
  */
 

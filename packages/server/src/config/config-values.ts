@@ -1,7 +1,7 @@
 /**
- * ConfigValues holds the values from zoo.cfg and the system properties, by key. As in ZooKeeper,
- * zoo.cfg has a fixed set of keys of its own, such as `tickTime`. Any other key in the file is
- * treated as a system property, and overrides a `-D` flag for that property. An unknown key is
+ * ConfigValues holds the values from zoo.cfg and the system properties, by key. As in ZooKeeper, a
+ * fixed set of keys, such as `tickTime`, is read directly from zoo.cfg. Any other key in the file
+ * is treated as a system property, and overrides a `-D` flag for that property. An unknown key is
  * therefore never an error (storage-and-config.md 13).
  */
 

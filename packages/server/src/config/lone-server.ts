@@ -1,7 +1,7 @@
 /**
- * Prevents a server from starting standalone because of a mistake in its server list, such as a
- * misspelled or repeated `server.N` key. Such a server would accept writes on its own, and its data
- * would diverge from the ensemble's. Apache's server does not make this check.
+ * Refuses to start a server if a mistake in its server list, such as a misspelled or repeated
+ * `server.N` key, would make it run standalone. Such a server would accept writes on its own, and
+ * its data would diverge from the ensemble's. Apache's server does not make this check.
  */
 
 import { ConfigError } from './config-error.ts';

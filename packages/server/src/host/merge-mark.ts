@@ -3,9 +3,11 @@
  * interrupted `zabra recover --merge`. That command rebuilds damaged data from the files of several
  * members. It creates the marker only if some transactions could not be recovered.
  *
- * Other members may still have those transactions. A completed merge therefore gives the data a new
- * history ID, which tells the other members to back up their own data before replacing it. An
- * interrupted merge can leave the old ID in place, and no such backup would be made.
+ * Other members may still have the transactions that the merge could not recover. A completed merge
+ * therefore gives the merged data a new history ID (an identifier of the transaction history). A
+ * member that sees the new ID backs up its own data before replacing it with the merged data. An
+ * interrupted merge can leave the old ID in place. If the server started in that state, the other
+ * members would make no backup.
  *
  * The file has one item per line: the name of the merged snapshot, the confirmation code that the
  * operator entered, and a description of each loss.

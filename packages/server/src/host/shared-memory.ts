@@ -1,7 +1,7 @@
 /**
  * Stops a `zabra` command shortly before its container runs out of memory. This protects a server
- * in the same container, for example when the command is run with `kubectl exec`. Otherwise, the
- * kernel's OOM killer could choose the server, which is the larger process.
+ * in the same container, for example when the command is run with `kubectl exec`. If memory did run
+ * out, the kernel's OOM killer could kill the server, which is the larger process.
  *
  * Memory is checked on a separate thread, because loading a snapshot blocks the main thread.
  */

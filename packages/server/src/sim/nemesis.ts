@@ -1,9 +1,10 @@
 /**
  * Nemesis: injects faults into random servers and connections at random times during a simulation
- * run. The plan of the simulation run determines which faults are allowed. Every fault heals after
- * a while: a crashed server restarts, a partition ends. Faults are independent of the servers'
- * activity, with two exceptions. First, some crashes are timed to occur while a server creates,
- * renames, truncates or removes a file. Second, a plan may aim crashes at the leader.
+ * run. The run's plan (the settings generated from its seed) determines which faults are allowed.
+ * Every fault heals after a while: a crashed server restarts, a partition ends. Faults are
+ * independent of the servers' activity, with two exceptions. First, some crashes are timed to occur
+ * while a server creates, renames, truncates or removes a file. Second, a plan may aim crashes at
+ * the leader.
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
  * Repeats a test scenario many times, each time injecting a fault at a different moment. A first
- * run without faults counts the packets and disk requests of the target server; each of them is a
- * possible moment. Every kind of fault is then tried at up to 8 moments (up to 1000 with
- * ZABRA_NIGHT=1).
+ * run without faults counts the packets and disk requests of the target server. A fault can be
+ * injected at any of these packets or requests. Every kind of fault is then tried at up to 8
+ * moments (up to 1000 with ZABRA_NIGHT=1).
  *
  * After each fault, the ensemble must converge and accept writes. The test then cuts the power of
  * all servers and checks that they restart with the same state. All checkers are active throughout.

@@ -3,8 +3,9 @@
  * can therefore be resumed by running it again. Ephemerals are skipped, because they belong to
  * sessions.
  *
- * A restrictive ACL could prevent the copy from creating a znode's children. Such a znode therefore
- * gets its final ACL and its data only after its children have been copied.
+ * A restrictive ACL could prevent the copy from creating a znode's children. Such a znode is
+ * therefore created with a temporary ACL, and without its data, which that ACL might expose. The
+ * znode gets its final ACL and its data after its children have been copied.
  */
 
 import { type Acl, OPEN_ACL_UNSAFE } from '@zabra/client';

@@ -1,7 +1,8 @@
 /**
  * Holds the znodes that were loaded from an export file, as written by `zabra tree export`. The
- * file may list a path without listing its ancestors. Data and ACLs are moved to a temporary file
- * once they exceed a few MiB (see `spool.ts`), so memory use depends only on the number of znodes.
+ * file may list a path without listing its ancestors. When the data and ACLs together exceed a few
+ * MiB, they are moved to a temporary file (see `spool.ts`). Memory use therefore depends only on
+ * the number of znodes.
  */
 
 import { OPEN_ACL_UNSAFE } from '@zabra/client';

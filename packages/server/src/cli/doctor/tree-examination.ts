@@ -1,7 +1,7 @@
 /**
- * Checks the znodes that were loaded from a server's files, for `zabra doctor`. It reports znodes
- * that would be lost, unreadable or inaccessible with this server's configuration. It also measures
- * the memory that the tree uses.
+ * Checks the znodes that `zabra doctor` has loaded from a server's files. It reports znodes that
+ * would be lost, unreadable or inaccessible with this server's configuration. It also measures the
+ * memory that the tree uses.
  */
 
 import { NodeKind, nodeKind } from '../../ops/owner.ts';

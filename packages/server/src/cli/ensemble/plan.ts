@@ -2,10 +2,10 @@
  * Assigns ports, a zoo.cfg and directories to each server of the local ensemble that
  * `zabra ensemble` runs.
  *
- * The first server accepts clients on the base port. Its quorum, election and health ports are
- * higher by 100, 200 and 1000. Each further server adds 1 to these four ports. The web console uses
- * the base port plus 1100. There is no authentication, so all ports listen only on the loopback
- * address.
+ * The ports are derived from a base port. Server `i`, counted from 0, has the client port
+ * `base + i`, the quorum port `base + 100 + i`, the election port `base + 200 + i` and the health
+ * port `base + 1000 + i`. The web console uses `base + 1100`. There is no authentication, so all
+ * ports listen only on the loopback address.
  */
 
 import fs from 'node:fs';

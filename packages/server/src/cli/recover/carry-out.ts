@@ -6,9 +6,9 @@
  * 3. Write a JSON file that documents the recovery.
  * 4. Write the new server list.
  *
- * An interruption is safe, because the old server list stays in effect until the last step. With
- * that list, the server cannot form a quorum, so it accepts no writes. A retry is safe, because
- * each attempt uses a higher epoch.
+ * An interruption is safe, because the old server list stays in effect until the last step. The old
+ * list still includes the lost members, so the server cannot form a quorum and accepts no writes. A
+ * retry is safe, because each attempt uses a higher epoch.
  */
 
 import fs from 'node:fs';

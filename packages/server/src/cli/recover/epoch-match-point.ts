@@ -1,6 +1,6 @@
 /**
- * Finds the last transaction that a new leader kept from earlier epochs, called the "match point"
- * of its epoch. `zabra recover --merge` joins the logs of two epochs at this point. Joining earlier
+ * Finds the "match point" of an epoch: the last transaction from earlier epochs that the epoch's
+ * leader kept. `zabra recover --merge` joins the logs of two epochs at this point. Joining earlier
  * would drop committed transactions.
  *
  * The highest zxid before the epoch is not always the match point, because a member's log may still

@@ -3,7 +3,7 @@
  * Like a leader election, it chooses the transaction history of the most up-to-date member.
  *
  * A committed transaction is only guaranteed to be on a quorum of members. The plan therefore warns
- * of possible data loss if the directories with a known last zxid do not form a quorum.
+ * of possible data loss unless it can determine the last zxid of enough members to form a quorum.
  */
 
 import { EPOCH_MAX, makeZxid } from '@zabra/protocol';

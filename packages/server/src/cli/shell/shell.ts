@@ -1,7 +1,8 @@
 /**
  * Shell: runs a command, prints its results and returns an exit code (operations.md 4). The shell
- * keeps the command history and prints watch events. It also owns the client, which the commands
- * `connect` and `close` replace. Input comes from `interactive.ts` or from the command line.
+ * keeps the command history and prints watch events. It also owns the client, which the command
+ * `connect` replaces and the command `close` closes. Input comes from `interactive.ts` or from the
+ * command line.
  */
 
 import { isZooKeeperError, type SessionState, type WatchEvent } from '@zabra/client';

@@ -1,8 +1,8 @@
 /**
- * Checks whether data that the web console is about to restore would soon be lost again. This
- * happens if a formerly persistent znode is now a container or TTL znode, which the server deletes
- * automatically when it has no children. The client protocol does not reveal these znode types, so
- * they are read from snapshots and transaction logs.
+ * Checks whether data that the web console is about to restore would soon be lost again. Data is at
+ * risk if its znode used to be persistent, but the same path now holds a container or TTL znode.
+ * The server deletes such znodes automatically when they have no children. The client protocol does
+ * not reveal these znode types, so they are read from snapshots and transaction logs.
  */
 
 import { kindOf, type Znode } from '../../subtree/znode.ts';

@@ -1,8 +1,8 @@
 /**
  * DirectFile performs synced writes to one transaction log file, bypassing the page cache (O_DIRECT
- * with O_DSYNC). The log is rarely read, so caching it would waste memory and a copy of each byte.
- * Also, a failed direct write returns an error, whereas the page cache may silently drop a page
- * that it could not write.
+ * with O_DSYNC). The log is rarely read, so caching it would waste memory and copy each byte
+ * needlessly. Also, a failed direct write returns an error, whereas the page cache may silently
+ * drop a page that it could not write.
  *
  * O_DIRECT requires block-aligned lengths, offsets and addresses, so bytes pass through an aligned
  * staging buffer. If a write ends in the middle of a block, the next write rewrites that block from
@@ -16,7 +16,8 @@
  * `open`, `takes` and `write` report these cases in their return values. The caller must then write
  * through the page cache.
  *
- * Invariant: the buffer `#tail` starts with the last, incomplete block, up to file offset `#end`.
+ * Invariant: the buffer `#tail` starts with a copy of the last, incomplete block that was written.
+ * That copy ends at file offset `#end`.
  */
 
 import fs from 'node:fs';

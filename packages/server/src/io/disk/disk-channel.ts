@@ -3,10 +3,11 @@
  * failed, all later ones fail with the same error, because none may be skipped and the disk can no
  * longer be trusted. An operation marked `mayFail` can fail without affecting later ones.
  *
- * Durable writes use O_DSYNC, because a separate fdatasync call would have to wait for a busy event
- * loop (`docs/performance.md`). They fall back to fdatasync if the file has earlier unsynced
- * writes, and on macOS, where O_DSYNC is not durable. Durable writes to a preallocated file also
- * bypass the page cache (`direct-file.ts`).
+ * Durable writes use O_DSYNC, because a separate fdatasync call could not start until the next
+ * iteration of the event loop, which takes milliseconds under load (`docs/performance.md`). Durable
+ * writes fall back to fdatasync if the file has earlier unsynced writes, and on macOS, where
+ * O_DSYNC is not durable. Durable writes to a preallocated file also bypass the page cache
+ * (`direct-file.ts`).
  */
 
 import fs from 'node:fs';

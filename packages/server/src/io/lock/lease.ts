@@ -1,7 +1,8 @@
 /**
  * Locks a data directory with a lease, which expires unless it is renewed. The holder renews it
- * periodically by renaming a marker file. Another process may take over the lock once it has seen
- * the same file name for longer than the lease period. This needs no synchronized clocks.
+ * periodically by renaming a marker file. Another process may take over the lock after observing
+ * that the marker's name has not changed for longer than the lease period. This method needs no
+ * synchronized clocks.
  *
  * A stalled holder can lose the lock without noticing. It must therefore call `check` before and
  * after every change to the directory, to confirm that it still has the lock.

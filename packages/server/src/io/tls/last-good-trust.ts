@@ -2,7 +2,7 @@
  * LastGoodTrust provides the current contents of a truststore. While the file is unusable or
  * damaged, LastGoodTrust falls back to the last intact copy.
  *
- * The file is reloaded whenever it changes, not only when it is used. Otherwise the fallback copy
+ * The file is reloaded whenever it changes. If it were reloaded only on use, the fallback copy
  * could be outdated and still trust a CA that the operator has removed.
  */
 

@@ -7,8 +7,9 @@
  *   may omit certificates that were sent out of order, or add some from the truststore. It loops
  *   forever if certificates in the truststore have issued each other.
  *
- * This module tries `getPeerCertificate(true)` first. If the result may not be the peer's complete
- * chain, it falls back to `getPeerX509Certificate`, whose result it caches to limit the leak.
+ * This module tries `getPeerCertificate(true)` first. If that method's result might differ from the
+ * peer's complete chain, the module falls back to `getPeerX509Certificate`, whose result it caches
+ * to limit the leak.
  */
 
 import { createHash, X509Certificate } from 'node:crypto';

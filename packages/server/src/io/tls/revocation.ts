@@ -1,8 +1,8 @@
 /**
  * Implements the revocation checks for `ssl.crl` and `ssl.ocsp`, with Java's policy. Every
  * certificate below the trust anchor needs proof that it is not revoked. The proof comes from the
- * certificate's OCSP responder if OCSP is enabled, or else from its revocation lists. Without
- * proof, the peer is refused.
+ * certificate's OCSP responder if OCSP is enabled. If OCSP is disabled or gives no usable response,
+ * the proof comes from the certificate's revocation lists. Without proof, the peer is refused.
  *
  * OpenSSL can use only revocation lists that were loaded before the handshake. However, the URLs of
  * the lists are in the peer's certificates, which arrive during the handshake. The check therefore

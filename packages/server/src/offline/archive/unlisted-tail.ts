@@ -1,7 +1,7 @@
 /**
  * Repairs a backup whose last transaction log is longer than the backup's manifest says, usually
  * after a crash. The extra bytes are moved to a separate file. They are not deleted, because the
- * manifest may just be outdated, and they may be the only copy of some transactions.
+ * manifest may just be outdated, and the extra bytes may be the only copy of some transactions.
  */
 
 import fs from 'node:fs';

@@ -3,7 +3,8 @@
  * the vote must match those on its disk. Members resend old votes when they reconnect, so a vote
  * may also match any earlier state of the disk since the member started.
  *
- * See quorum-protocol.md 21 (invariant I13), and 2.2 and 2.3 for the message formats.
+ * See invariant I13 of quorum-protocol.md 21. Sections 2.2 and 2.3 of that document give the
+ * message formats.
  */
 
 import {

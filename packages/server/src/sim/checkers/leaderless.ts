@@ -1,6 +1,7 @@
 /**
- * Checks that a server without a leader does not answer pings. Answering would keep its clients
- * waiting on a server that cannot serve them.
+ * Checks that a simulated server without a leader does not answer client pings, unless the server
+ * is in read-only mode. Answering would keep its clients waiting on a server that cannot serve
+ * them.
  */
 
 import { JuteReader, Xid } from '@zabra/protocol';

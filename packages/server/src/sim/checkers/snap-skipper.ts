@@ -1,7 +1,8 @@
 /**
  * Finds the end of the snapshot data that follows a SNAP packet. The data has no length prefix, so
- * this code parses the sessions, the ACLs, the znodes up to the path "/", and the signature. The
- * data may arrive in chunks of any size. Based on quorum-protocol.md 5.4.
+ * this code parses the sessions, the ACLs, the znodes and the final signature string. The path "/"
+ * marks the end of the znodes. The data may arrive in chunks of any size. Based on
+ * quorum-protocol.md 5.4.
  */
 
 import { JuteReader, JuteWriter } from '@zabra/protocol';

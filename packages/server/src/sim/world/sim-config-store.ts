@@ -1,7 +1,7 @@
 /**
  * Simulates the writing of a server's dynamic configuration files. Writes complete in order, each
- * after a random delay, and are atomic and durable. In a crash, a random number of the oldest
- * pending writes take effect, and the rest are lost.
+ * after a random delay, and are atomic and durable. In a crash, the pending writes take effect up
+ * to a random point in the queue, and the later ones are lost.
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -1,8 +1,9 @@
 /**
  * Decides which old backups `zabra k8s backup --keep` deletes.
  *
- * If an ensemble loses its data, new backups of the empty tree must not push out the good ones. An
- * old backup is therefore kept if either of these signs of data loss is present:
+ * If an ensemble loses its data, new backups of the empty tree must not cause the deletion of the
+ * backups that still contain the data. An old backup is therefore kept if either of these signs of
+ * data loss is present:
  * - The new backup has a lower zxid than the old backup.
  * - Every persistent znode in the new backup is newer than all those in the old backup.
  */
