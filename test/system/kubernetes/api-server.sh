@@ -75,7 +75,8 @@ done
 
 # The permissions that docs/helm.md lists are sufficient.
 kubectl create role writer --verb=get,list,watch,create,update,patch,delete \
-  --resource=statefulsets,services,configmaps,secrets,poddisruptionbudgets,jobs >/dev/null
+  --resource=statefulsets,services,configmaps,secrets,serviceaccounts,poddisruptionbudgets,jobs \
+  >/dev/null
 kubectl create role reader --verb=get,list --resource=pods,persistentvolumeclaims >/dev/null
 for role in writer reader; do
   kubectl create rolebinding $role --role $role --user deployer >/dev/null

@@ -194,7 +194,7 @@ function sender(facts: OperationFacts): string {
 
 function body(name: string): string {
   if (name === 'none') return '';
-  return name === 'multi' ? 'see below' : code(name);
+  return name === 'multi' ? 'a list' : code(name);
 }
 
 function permission({ permission: rule }: OperationFacts): string {
