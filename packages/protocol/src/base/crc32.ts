@@ -33,13 +33,13 @@ export function crc32Portable(bytes: Uint8Array, start: number, end: number, see
   for (const unrolledEnd = (end - 7) | 0; index < unrolledEnd; index = (index + 8) | 0) {
     const x = crc;
     crc =
-      (t[0x700 | ((x ^ (bytes[index] as number)) & 0xff)] as number) ^
-      (t[0x600 | (((x >>> 8) ^ (bytes[index + 1] as number)) & 0xff)] as number) ^
-      (t[0x500 | (((x >>> 16) ^ (bytes[index + 2] as number)) & 0xff)] as number) ^
-      (t[0x400 | ((x >>> 24) ^ (bytes[index + 3] as number))] as number) ^
-      (t[0x300 | (bytes[index + 4] as number)] as number) ^
-      (t[0x200 | (bytes[index + 5] as number)] as number) ^
-      (t[0x100 | (bytes[index + 6] as number)] as number) ^
+      (t[0x700 + ((x ^ (bytes[index] as number)) & 0xff)] as number) ^
+      (t[0x600 + (((x >>> 8) ^ (bytes[index + 1] as number)) & 0xff)] as number) ^
+      (t[0x500 + (((x >>> 16) ^ (bytes[index + 2] as number)) & 0xff)] as number) ^
+      (t[0x400 + ((x >>> 24) ^ (bytes[index + 3] as number))] as number) ^
+      (t[0x300 + (bytes[index + 4] as number)] as number) ^
+      (t[0x200 + (bytes[index + 5] as number)] as number) ^
+      (t[0x100 + (bytes[index + 6] as number)] as number) ^
       (t[bytes[index + 7] as number] as number);
   }
   for (; index < end; index = (index + 1) | 0) {
@@ -57,21 +57,21 @@ export function crc32OfView(view: DataView, start: number, end: number, seed = 0
     const x = crc ^ view.getInt32(index, true);
     const y = view.getInt32(index + 4, true);
     crc =
-      (t[0x700 | (x & 0xff)] as number) ^
-      (t[0x600 | ((x >>> 8) & 0xff)] as number) ^
-      (t[0x500 | ((x >>> 16) & 0xff)] as number) ^
-      (t[0x400 | (x >>> 24)] as number) ^
-      (t[0x300 | (y & 0xff)] as number) ^
-      (t[0x200 | ((y >>> 8) & 0xff)] as number) ^
-      (t[0x100 | ((y >>> 16) & 0xff)] as number) ^
+      (t[0x700 + (x & 0xff)] as number) ^
+      (t[0x600 + ((x >>> 8) & 0xff)] as number) ^
+      (t[0x500 + ((x >>> 16) & 0xff)] as number) ^
+      (t[0x400 + (x >>> 24)] as number) ^
+      (t[0x300 + (y & 0xff)] as number) ^
+      (t[0x200 + ((y >>> 8) & 0xff)] as number) ^
+      (t[0x100 + ((y >>> 16) & 0xff)] as number) ^
       (t[y >>> 24] as number);
   }
   if (index + 4 <= end) {
     const x = crc ^ view.getInt32(index, true);
     crc =
-      (t[0x300 | (x & 0xff)] as number) ^
-      (t[0x200 | ((x >>> 8) & 0xff)] as number) ^
-      (t[0x100 | ((x >>> 16) & 0xff)] as number) ^
+      (t[0x300 + (x & 0xff)] as number) ^
+      (t[0x200 + ((x >>> 8) & 0xff)] as number) ^
+      (t[0x100 + ((x >>> 16) & 0xff)] as number) ^
       (t[x >>> 24] as number);
     index += 4;
   }

@@ -37,6 +37,11 @@ interface Watched {
   onMemory(sample: MemorySample): void;
 }
 
+/** Whether the memory limit is high enough to spend memory on speed. */
+export function hasSpareMemory(configuredBytes: number): boolean {
+  return limitOf(configuredBytes).limitBytes >= ROOMY_BYTES;
+}
+
 function tradeMemoryForSpeed(): void {
   // By default V8 lets a heap that does not grow accumulate about 8 MiB of garbage, including
   // buffers. The log's buffers then cause several full collections per second on a busy follower.
@@ -48,7 +53,7 @@ function tradeMemoryForSpeed(): void {
 /** `configuredBytes` is `zabra.memoryLimit`, 0 if it is not set. The first call is synchronous. */
 export function watchMemory(configuredBytes: number, server: Watched): void {
   let limit = limitOf(configuredBytes);
-  if (limit.limitBytes >= ROOMY_BYTES) tradeMemoryForSpeed();
+  if (hasSpareMemory(configuredBytes)) tradeMemoryForSpeed();
   let limitAtMs = performance.now();
   let collectedAtMs = 0;
   /** The least that was allocated since the last collection. */

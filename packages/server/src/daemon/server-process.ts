@@ -30,11 +30,13 @@ import type { LogSink } from '../io/logging/log-lines.ts';
 import { Loop, type LoopParts } from '../io/loop.ts';
 import { SocketGate } from '../io/net/socket-gate.ts';
 import { openFileMax, watchOpenFiles } from '../io/open-files.ts';
+import { PageReserve } from '../io/page-reserve.ts';
 import { serverPrefaces } from '../io/tls/quorum-tls.ts';
 import type { LogLevel } from '../peer/api/ready.ts';
 import { AUDIT_SOURCE, auditServer } from '../peer/clients/audit-log.ts';
 import { Peer } from '../peer/peer.ts';
-import { watchMemory } from './memory-watch.ts';
+import { SLAB_BYTES_MAX } from '../tree/slabs.ts';
+import { hasSpareMemory, watchMemory } from './memory-watch.ts';
 
 type Tail<T extends readonly unknown[]> = T extends readonly [unknown, ...infer R] ? R : never;
 
@@ -78,8 +80,9 @@ export class ServerProcess {
       edge.configFile === null ? null : new ConfigFiles(edge.configFile, config.sid, onStored);
     const seed = randomInt(SEED_MAX);
     const gate = new SocketGate(openFileMax(), log);
+    const reserve = hasSpareMemory(edge.memoryLimitBytes) ? new PageReserve(SLAB_BYTES_MAX) : null;
     this.#peer = new Peer(
-      { config, disk: this.#disk.reader, hashes: nodeHashes, seed },
+      { config, disk: this.#disk.reader, hashes: nodeHashes, seed, newSlab: reserve?.take },
       systemClock.nowMs(),
       systemClock.wallMs(),
     );

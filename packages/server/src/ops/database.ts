@@ -111,9 +111,9 @@ export class Database {
 
   /** Returns an empty tree that can replace the current one. */
   newTree(): DataTree {
-    const { digestEnabled, extendedTypes, pathHash } = this.options;
+    const { digestEnabled, extendedTypes, pathHash, newSlab } = this.options;
     const hash = pathHash === undefined ? {} : { pathHash };
-    return new DataTree({ digestEnabled, extendedTypes, ...hash });
+    return new DataTree({ digestEnabled, extendedTypes, newSlab, ...hash });
   }
 
   /** Resets to a new tree with no sessions. */

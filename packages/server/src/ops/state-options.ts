@@ -5,6 +5,7 @@
  */
 
 import type { PathHash } from '../tree/path-hash.ts';
+import type { NewSlab } from '../tree/slabs.ts';
 import type { KeeperOptions } from './keeper-nodes.ts';
 
 export interface StateOptions {
@@ -36,6 +37,8 @@ export interface StateOptions {
   readonly eventsAtOnceMax?: number;
   /** The hash of the path index. It is seeded, so that clients cannot cause collisions. */
   readonly pathHash?: PathHash;
+  /** Allocates the tree's memory. The choice of allocator affects only speed. */
+  readonly newSlab?: NewSlab | undefined;
   /** Authentication schemes beyond those that always exist; none if absent. */
   readonly schemes?: SchemeOptions;
   /** Enables ClickHouse Keeper's protocol extensions for clients, unless absent or null. */

@@ -32,7 +32,7 @@ import type { MetricRow } from './view/metrics.ts';
 import { PeerView } from './view/peer-view.ts';
 
 /** Bytes of history read from disk in one turn while loading; some milliseconds of work. */
-const RECOVERY_SLICE_BYTES = 256 * 1024;
+const RECOVERY_SLICE_BYTES = 1024 * 1024;
 const ELECTION_BIND_RETRIES = 3;
 const ELECTION_BIND_RETRY_MS = 1000;
 const EXIT_UNEXPECTED = 1;

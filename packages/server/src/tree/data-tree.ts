@@ -28,6 +28,7 @@ import { EncodedPath } from './encoded-path.ts';
 import { NodeStore } from './node-store.ts';
 import { OwnedNodes } from './owned-nodes.ts';
 import { type PathHash, PLAIN_PATH_HASH } from './path-hash.ts';
+import type { NewSlab } from './slabs.ts';
 import type { RefsView } from './ref-set.ts';
 import type { TreeReader } from './tree-reader.ts';
 
@@ -50,6 +51,7 @@ export interface DataTreeOptions {
   readonly retainedBytesMax?: number;
   /** Must be seeded if clients choose the paths. */
   readonly pathHash?: PathHash;
+  readonly newSlab?: NewSlab | undefined;
 }
 
 export class DataTree {
@@ -68,6 +70,7 @@ export class DataTree {
       digestEnabled,
       retainedBytesMax ?? RETAINED_BYTES_MAX_DEFAULT,
       pathHash ?? PLAIN_PATH_HASH,
+      options.newSlab,
     );
     this.#owned = new OwnedNodes(extendedTypes);
     this.#addBuiltIn(0, '', ACL_ID_OPEN);

@@ -46,7 +46,7 @@ import {
 } from './record-layout.ts';
 import { Retention } from './retention.ts';
 import { linkChild, successor } from './sibling-links.ts';
-import { offsetOf } from './slabs.ts';
+import { type NewSlab, offsetOf } from './slabs.ts';
 import { loadStatPersisted, writeStat, writeStatPersisted } from './stat-bytes.ts';
 import { TreeReader } from './tree-reader.ts';
 import { ZnodeRecords } from './znode-records.ts';
@@ -67,9 +67,15 @@ export class NodeStore {
   #dataBytes = 0;
   readonly #encoded = new EncodedPath();
 
-  constructor(acls: AclTable, digestEnabled: boolean, retainedBytesMax: number, hash: PathHash) {
+  constructor(
+    acls: AclTable,
+    digestEnabled: boolean,
+    retainedBytesMax: number,
+    hash: PathHash,
+    newSlab?: NewSlab,
+  ) {
     this.#acls = acls;
-    this.#records = new ZnodeRecords(acls, digestEnabled);
+    this.#records = new ZnodeRecords(acls, digestEnabled, newSlab);
     this.#index = new PathIndex(this.#records);
     this.#hash = hash;
     this.retention = new Retention(this.#records, retainedBytesMax);

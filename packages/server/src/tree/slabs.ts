@@ -26,7 +26,7 @@ export const BLOCK_UNITS_MAX = 512;
 /** Up to this size, every number of units has its own size class. */
 const EXACT_UNITS_MAX = 16;
 const SLAB_BYTES_MIN = 4 * 1024;
-const SLAB_BYTES_MAX = 256 * 1024;
+export const SLAB_BYTES_MAX = 256 * 1024;
 const SLAB_SHIFT = 14;
 const SLABS_MAX = 2 ** (32 - SLAB_SHIFT);
 const UNIT_MASK = (1 << SLAB_SHIFT) - 1;
@@ -50,6 +50,9 @@ export function unitsFor(bytes: number): number {
   const step = 1 << (29 - Math.clz32(units - 1));
   return (units + step - 1) & -step;
 }
+
+/** Returns an unused buffer of this size that contains only zeros. */
+export type NewSlab = (bytes: number) => ArrayBuffer;
 
 interface Slab {
   readonly number: number;
@@ -85,6 +88,11 @@ export class Slabs {
   #liveBytes = 0;
   /** Whether the block that `alloc` returned last was never used, and so contains zeros. */
   isLastZeroed = false;
+  readonly #newSlab: NewSlab;
+
+  constructor(newSlab: NewSlab = (bytes) => new ArrayBuffer(bytes)) {
+    this.#newSlab = newSlab;
+  }
 
   /** The total size of all slabs. */
   get bytes(): number {
@@ -175,7 +183,7 @@ export class Slabs {
     assert(number < SLABS_MAX, `Cannot add a memory slab: the limit of ${SLABS_MAX} is reached`);
     const blockBytes = size.units << UNIT_SHIFT;
     const bytes = Math.min(Math.max(SLAB_BYTES_MIN, blockBytes, size.bytes), SLAB_BYTES_MAX);
-    const buffer = new ArrayBuffer(bytes);
+    const buffer = this.#newSlab(bytes);
     const slab: Slab = {
       number,
       size,

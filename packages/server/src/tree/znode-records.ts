@@ -40,14 +40,14 @@ import {
   UNITS_AND_FLAGS,
   UNITS_MASK,
 } from './record-layout.ts';
-import { offsetOf, Slabs, slabOf, UNIT_BYTES, unitsFor } from './slabs.ts';
+import { type NewSlab, offsetOf, Slabs, slabOf, UNIT_BYTES, unitsFor } from './slabs.ts';
 import { copyWords, WORD_COPY_BYTES_MAX } from './word-copy.ts';
 
 /** Up to this size, JavaScript copies and checksums data faster than calls to native code do. */
 const SHORT_DATA_BYTES_MAX = 256;
 
 export class ZnodeRecords implements PathHolder {
-  readonly slabs = new Slabs();
+  readonly slabs: Slabs;
   readonly views: DataView[];
   readonly arrays: Uint8Array[];
   /** The bytes that records would release if they were resized to fit their current data. */
@@ -63,7 +63,8 @@ export class ZnodeRecords implements PathHolder {
   /** Keeps a view of the buffer that the last new znode's data came from. */
   readonly #source = new JuteReader();
 
-  constructor(acls: AclTable, digestEnabled: boolean) {
+  constructor(acls: AclTable, digestEnabled: boolean, newSlab?: NewSlab) {
+    this.slabs = new Slabs(newSlab);
     this.views = this.slabs.views;
     this.arrays = this.slabs.arrays;
     this.#acls = acls;

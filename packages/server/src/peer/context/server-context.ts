@@ -20,7 +20,7 @@ import { txnTimeMs, txnType } from '../../log/log-entry.ts';
 import { Storage } from '../../log/storage.ts';
 import type { StorageListener } from '../../log/storage-types.ts';
 import { ReplicatedState } from '../../ops/replicated-state.ts';
-import type { Hashes } from '../../ops/state-options.ts';
+import type { Hashes, StateOptions } from '../../ops/state-options.ts';
 import { CommittedLog } from '../../zab/committed-log.ts';
 import { newHistoryId } from '../../zab/history-id.ts';
 import type { Proposal } from '../../zab/proposal.ts';
@@ -41,6 +41,7 @@ export interface PeerSeed {
   readonly hashes: Hashes;
   /** Any safe integer; the same seed and the same inputs give the same outputs. */
   readonly seed: number;
+  readonly newSlab?: StateOptions['newSlab'];
 }
 
 export class ServerContext {
@@ -80,7 +81,8 @@ export class ServerContext {
   constructor(seed: PeerSeed, listener: StorageListener, nowMs: number, wallMs: number) {
     const { config } = seed;
     this.config = config;
-    this.state = new ReplicatedState(stateOptions(config, seed.seed), seed.hashes);
+    const options = { ...stateOptions(config, seed.seed), newSlab: seed.newSlab };
+    this.state = new ReplicatedState(options, seed.hashes);
     this.state.database.events.onFired = (type) => this.stats.onWatchFired(type);
     const { database } = this.state;
     this.headroom = new Headroom(this.state, config, seed.disk, (...event) => this.log(...event));
