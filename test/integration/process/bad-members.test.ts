@@ -149,7 +149,7 @@ describe('a server that is not a member', { concurrency: 1 }, () => {
         for (const bytes of refusedBytes()) await converse(port(sid, 'election'), [bytes]);
         await waitForLine(
           server(sid),
-          /Closing the connection of 99: it sent a frame of 2147483647/,
+          /Closing the election connection to server 99: it sent a frame of 2147483647/,
         );
       }
       for (const bytes of refusedBytes()) await converse(port(LEADER, 'quorum'), [bytes]);

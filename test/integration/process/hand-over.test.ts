@@ -80,7 +80,7 @@ async function metricsOf(ensemble: TestEnsemble, server: ServerProcess): Promise
  */
 async function moveLead({ ensemble, leader }: Scene, act: () => Promise<void>): Promise<void> {
   const isMoved = async () => (await ensemble.leader()) !== leader;
-  const cancelled = () => leader.log().split(/transfer to \d+: it timed out/).length;
+  const cancelled = () => leader.log().split(/transfer to server \d+: it timed out/).length;
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const before = cancelled();
     const failure = await act().catch((error: unknown) => error);

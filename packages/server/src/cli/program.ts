@@ -172,14 +172,14 @@ function addOperations(program: Command): void {
     .command('hand-over')
     .summary('Transfer leadership to another server')
     .description(
-      'Transfer leadership to another server. There are two forms:\n\n' +
-        '"hand-over LEADER" asks the leader to step down and choose a successor.\n' +
-        '"hand-over --to FOLLOWER" makes that follower the leader.\n\n' +
-        'This command uses the four-letter words ydld (yield leadership) and rqld (request ' +
-        'leadership). Enable them in 4lw.commands.whitelist on the server that you name.',
+      'Transfer leadership to another server. The request is sent to the server at host:port.\n\n' +
+        'By default, host:port must be the leader, which steps down and chooses a successor. ' +
+        'With the --to flag, host:port must be the follower that should become the leader.\n\n' +
+        'The request is a four-letter word: ydld (yield leadership) by default, or rqld (request ' +
+        'leadership) with --to. Enable it in 4lw.commands.whitelist on the server at host:port.',
     )
     .argument('[host:port]', 'The server to send the request to', '127.0.0.1:2181')
-    .option('--to', 'Make the named server the leader')
+    .option('--to', 'Ask the server at host:port to become the leader, rather than to step down')
     .option(...SECURE_OPTION)
     .action(async (address: string, options: HandOverOptions) => {
       await (await import('./hand-over-main.ts')).runHandOver(address, options);
@@ -224,9 +224,9 @@ function addRepairs(program: Command): void {
     .addOption(
       repeated(
         '--merge [location]',
-        "Repair this server's damaged data, filling the gaps from a backup or another member's " +
-          "data directory; may be repeated. If you omit the location, only this server's own " +
-          'files are used',
+        "Repair this server's damaged data, filling the gaps from the given location: a backup " +
+          "or another member's data directory. May be repeated. Without a location, rebuild the " +
+          "data from the intact parts of this server's own snapshots and logs",
       ).preset(''),
     )
     .option('--accept-loss', 'With --merge, continue even if transactions may be lost')
@@ -243,8 +243,9 @@ function addRepairs(program: Command): void {
     )
     .option(
       '--kept <directory>',
-      'Export the zabra.kept.* files to <directory> and exit without recovering. These files ' +
-        "hold data that this server set aside because it conflicted with the leader's data",
+      "Export this server's old data to <directory> instead of recovering (unrelated to --keep). " +
+        "A server whose data conflicts with the leader's adopts the leader's data, and saves its " +
+        'old data in files named zabra.kept.*',
     )
     .option(
       '--yes <confirmation>',

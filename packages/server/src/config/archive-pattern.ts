@@ -1,7 +1,7 @@
 /**
- * ArchivePattern describes the names of archived log files, such as
- * `logs/audit.%d{yyyy-MM-dd}.%i.log.gz`. The server renames or deletes only files whose names the
- * pattern can produce.
+ * Parses the file name pattern for rotated server and audit logs (logback's `fileNamePattern`). In
+ * `logs/audit.%d{yyyy-MM-dd}.%i.log.gz`, for example, `%d` stands for a date and `%i` for an index.
+ * When the server renames or deletes old logs, it touches only files that match the pattern.
  */
 
 import path from 'node:path';

@@ -40,7 +40,8 @@ export function hiddenAuditWarning({ loggers, threshold, forcedLevel }: LogPlan)
     return `${PREFIX} ${cause}, so audit lines are discarded. Give it an appender`;
   }
   if (outputs.length === 0 || outputs.some((one) => one.threshold <= Level.INFO)) return null;
-  return warning(`the threshold of the appenders of "${logger}"`, 'Lower at least one to INFO');
+  const remedy = 'Lower the threshold of at least one appender to INFO';
+  return warning(`the threshold of the appenders of "${logger}"`, remedy);
 }
 
 function outputsOf(appender: AppenderPlan | null): Output[] {

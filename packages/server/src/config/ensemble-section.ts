@@ -119,7 +119,10 @@ function dynamicEntries(values: ConfigValues): DynamicEntries {
   if (file === '') return { entries: inline, lines: values.lines, version: 0 };
   const first = inline[0];
   if (first !== undefined) {
-    throw new ConfigError(`Cannot use "${first[0]}" in this file: it belongs in dynamicConfigFile`);
+    throw new ConfigError(
+      `Cannot use "${first[0]}" in zoo.cfg when dynamicConfigFile is set: ` +
+        `this key belongs in the dynamic configuration file "${file}"`,
+    );
   }
   const what = `Cannot read dynamicConfigFile "${path.resolve(file)}"`;
   const read = () => readProperties(readPropertiesText(file));

@@ -94,7 +94,7 @@ export function neededSection(values: ConfigValues, key: SectionKey): JaasSectio
   if (section !== null) return section;
   const file = values.get('java.security.auth.login.config');
   const found = file === '' ? 'there is no JAAS file' : `"${file}" has no such section`;
-  throw refusal(`Cannot use the JAAS section "${values.get(key)}" that ${key} names: ${found}`);
+  throw refusal(`Cannot use the JAAS section "${values.get(key)}" (set by ${key}): ${found}`);
 }
 
 /** The sections of that file, by name. */

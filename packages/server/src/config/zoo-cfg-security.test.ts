@@ -308,7 +308,7 @@ describe('authentication of clients', () => {
       'a section that is not there',
       () => withJaas(['sasl.serverconfig=Mine']),
       1,
-      /section "Mine" that sasl.serverconfig names: ".*" has no such section/,
+      /section "Mine" \(set by sasl.serverconfig\): ".*" has no such section/,
     ],
     [
       'a section without a file',

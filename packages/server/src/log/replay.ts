@@ -3,15 +3,18 @@
  * (storage-and-config.md 8.1 and 8.4, ADR 8). Apache ZooKeeper skips some gaps and damage, which
  * can lose transactions. Zabra's replay fails if a transaction is missing (`continuity.ts`).
  *
- * A crash during a write can damage the end of the newest log file. The damaged end is truncated if
- * both of these conditions hold; otherwise replay fails:
- * - No acknowledged transaction is lost, according to the last synced zxid in `zabra.watermark`.
- * - Either no intact entry follows the damage, or the damage looks like an interrupted write.
+ * A crash during a write can damage the end of the newest log file. Replay truncates the file at
+ * the damage if both of these conditions hold, and fails otherwise:
+ * - Truncating loses no acknowledged transaction. Replay checks this against `zabra.watermark`, the
+ *   file that records the last zxid synced to disk.
+ * - Either no intact entry follows the damage, or the damage looks like an interrupted write
+ *   (unwritten sectors that still contain zeros).
  *
- * Without a valid `zabra.watermark`, only damage that Apache also tolerates is truncated.
+ * If `zabra.watermark` is missing or invalid, the first condition cannot be checked. Replay then
+ * truncates only the kinds of damage that Apache ZooKeeper also tolerates.
  *
- * A partly written entry at the end of an older file is accepted only if Apache wrote the file,
- * because Zabra syncs each log file before it starts the next.
+ * An older log file may end in a partly written entry only if Apache ZooKeeper wrote the file.
+ * Zabra syncs each log file before it starts the next, so in Zabra's files this means corruption.
  */
 
 import { counterOf, int64Hex, ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -1,15 +1,15 @@
 /**
  * Defines the record format of side files, the small metadata files that Zabra adds to the data
- * directories (ADR 8). The format detects torn writes. A record can also be read by code written
- * for the previous or the next format version.
+ * directories (ADR 8). A checksum detects torn writes, and two version fields allow a record to be
+ * read after an upgrade or a downgrade of Zabra.
  *
- *   record = int magic, int version, int oldest version that may read the record,
+ *   record = int magic, int version, int oldestReader,
  *            int length, payload of that length, int CRC-32 of all preceding bytes
  *
- * A later format version may append fields to the payload, and older readers ignore those fields.
- * Any other change to the format must raise the "oldest version" field. If a record is unreadable,
- * `whyUnread` reports whether the record is damaged or too new. The caller then decides what to do
- * (ADR 19).
+ * `version` is the writer's format version, and `oldestReader` is the minimum format version that a
+ * reader must support. A new version may append fields to the payload, which older readers ignore.
+ * Any other change must raise `oldestReader`. If a record is unreadable, `whyUnread` reports
+ * whether it is damaged or too new, and the caller decides what to do (ADR 19).
  */
 
 import { crc32, JuteReader, JuteWriter } from '@zabra/protocol';

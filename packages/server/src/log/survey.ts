@@ -74,7 +74,7 @@ export function whyLogLost(reader: DiskReader, { logNames }: Survey): string | n
   const remedy =
     'move both version-2 directories away, so that the leader sends a new copy of the data. ' +
     'On a standalone server, use a backup or "zabra recover --merge" instead';
-  return `The log directory (dataLogDir) ${what}. Restore it. If you cannot, ${remedy}`;
+  return `The log directory (dataLogDir) ${what}. Restore the log files. If you cannot, ${remedy}`;
 }
 
 /** Up to `count` newest snapshots that are worth loading. */

@@ -115,7 +115,7 @@ function prepare(p: PrepareContext, opcode: number): number {
 function refuseSequence(p: PrepareContext, { path }: PendingNode): number {
   const message =
     `Refusing a sequential create under "${path}": its sequence counter has reached ` +
-    `${SEQUENCE_MAX}. Delete and create this znode again, or use another parent`;
+    `${SEQUENCE_MAX}. Delete and recreate the parent znode, or use another one`;
   p.database.onLimit?.('sequence', path, message);
   return ErrorCode.BADARGUMENTS;
 }

@@ -32,13 +32,15 @@ export function checkLoneStart(
   const whose = `servers ${members.slice(0, -1).join(', ')} and ${members.at(-1)}`;
   if (mayGoOn || voters === null) {
     const sentence =
-      `Running standalone on data from an ensemble (${whose}). If unintended, stop and restore ` +
-      'the server lines in zoo.cfg. If intended, keep the other servers off, or data will diverge';
+      `Running standalone on data from an ensemble (${whose}). If unintended, stop this server ` +
+      'and restore the server lines in zoo.cfg. If intended, keep the other servers stopped, ' +
+      "or their data will diverge from this server's";
     return { isRefused: false, sentence };
   }
   const sentence =
-    `Cannot run standalone with the history of ${whose}: their data would diverge. Restore the ` +
-    'server lines in zoo.cfg. Set zabra.alone=true only to leave that ensemble permanently';
+    `Cannot run standalone with the history of ${whose}: this server's data would diverge from ` +
+    "that ensemble's. Restore the server lines in zoo.cfg. " +
+    'Set zabra.alone=true only to leave that ensemble permanently';
   return { isRefused: true, sentence };
 }
 

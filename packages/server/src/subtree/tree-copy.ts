@@ -164,7 +164,7 @@ export class TreeCopy {
     const bytes = SET_DATA_OVERHEAD_BYTES + Buffer.byteLength(at) + (data?.length ?? 0);
     if (bytes <= requestBytesMax) return;
     const reason = `the request has ${bytes} bytes, and jute.maxbuffer allows ${requestBytesMax}`;
-    const remedy = 'If the servers allow more, set -Djute.maxbuffer in CLIENT_JVMFLAGS';
+    const remedy = 'If the servers accept larger requests, set -Djute.maxbuffer in CLIENT_JVMFLAGS';
     throw new Error(`Cannot write "${at}": ${reason}. ${remedy}`);
   }
 
@@ -293,7 +293,7 @@ export class TreeCopy {
     if (count > counterLimit) {
       this.#counts.failures.push(
         `Cannot copy the sequence counter of "${path}": ` +
-          `the source is ahead by ${count}, and the limit is ${counterLimit}. ` +
+          `the source is ahead by ${count}, but --counter-limit is ${counterLimit}. ` +
           `Everything else is copied. Add --counter-limit ${count}, or --no-counters`,
       );
       return;

@@ -116,7 +116,7 @@ export function limitLine(error: unknown): string | null {
     error.message,
   );
   if (found === null) return null;
-  return `The ${found[1]}. To raise it, add -Djute.maxbuffer=BYTES to CLIENT_JVMFLAGS`;
+  return `The ${found[1]}. To raise the limit, add -Djute.maxbuffer=BYTES to CLIENT_JVMFLAGS`;
 }
 
 export function exitCodeOf(error: unknown): number {

@@ -19,7 +19,11 @@ function archiveMetrics(ranges: readonly Range[]): string {
     ],
     ['last_transaction_timestamp_seconds', 'Time of the last transaction', seconds(range?.lastMs)],
     ['gaps', 'Number of gaps in the archived history', Math.max(0, ranges.length - 1)],
-    ['timeline', 'Increases when the ensemble is restored or replaced', range?.timeline ?? 0],
+    [
+      'timeline',
+      'Current timeline number, which increases when the ensemble is restored or replaced',
+      range?.timeline ?? 0,
+    ],
   ] as const;
   const lines = gauges.map(([suffix, help, value]) => {
     const name = `zabra_backup_${suffix}`;

@@ -70,8 +70,11 @@ export function claimEpoch(question: EpochQuestion, say: (line: string) => void)
   try {
     replaceFiles({ [shared]: text }, { flush: true });
   } catch (error) {
-    const remedy = `If you restore the ensemble again, add --epoch ${epoch + 2 * EPOCH_LEAP}`;
-    say(`Cannot record that epoch ${epoch} is now taken: ${(error as Error).message}. ${remedy}`);
+    say(
+      `Cannot save the new epoch (${epoch}) in "${shared}": ${(error as Error).message}. ` +
+        'A later restore of the ensemble could reuse this epoch; ' +
+        `to prevent that, run the later restore with --epoch ${epoch + 2 * EPOCH_LEAP}`,
+    );
   }
   return epoch;
 }

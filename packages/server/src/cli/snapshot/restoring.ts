@@ -85,7 +85,7 @@ async function restoreOver(
     if (!(error instanceof MovingError)) throw error;
     const reason = `at the chosen time, an unfinished move had deleted a part of "${error.path}"`;
     const remedy =
-      'Choose another --at, or add --accept-inexact to replace the target with the remaining part';
+      'Choose another --at, or add --accept-inexact to replace the target with the partial subtree';
     throw new Error(`Cannot restore: ${reason}. ${remedy}`, { cause: error });
   } finally {
     await target.tree.close();

@@ -17,9 +17,9 @@ export function withCounters(command: Command): Command {
     )
     .option(
       '--counter-limit <count>',
-      'Maximum number of steps for copying one sequence counter. ZooKeeper cannot set a counter ' +
-        'directly, so the command must advance it one step at a time. If a counter needs more ' +
-        'steps, the command copies everything else and exits with 1',
+      "Maximum amount by which to increase a znode's sequence counter at the target. Each " +
+        'increment requires creating and deleting a child znode. If a counter needs a larger ' +
+        'increase, the command skips that counter, copies everything else and exits with 1',
       parseCount,
       COUNTER_LIMIT_DEFAULT,
     );

@@ -65,7 +65,8 @@ export async function refuseEmptying(from: Subtree, to: Subtree): Promise<void> 
     if (lasting(found[0]) !== null || lasting(found[1]) === null || path === '') continue;
     const reason = `the source subtree is empty, and "${pathAt(to.root, path)}" would be deleted`;
     const remedy =
-      'This move may have run already. Omit --mirror to keep it; "cp --mirror" deletes it';
+      'This move may have run already. Omit --mirror to keep that znode, ' +
+      'or use "zabra tree cp --mirror" to delete it';
     throw new Error(`Cannot mirror "${from.root}": ${reason}. ${remedy}`);
   }
 }

@@ -1,11 +1,11 @@
 /**
- * Records which process holds the lock on a data directory. The holder is encoded in the name of
- * the only file in the subdirectory `zabra.holder`, and a process acquires or releases the lock by
- * renaming that file. If several processes try at once, only one rename succeeds, even on a network
- * file system with stale caches or unsynchronized clocks.
+ * Records which process (the holder) has locked a data directory. The subdirectory `zabra.holder`
+ * contains a single file, whose name identifies the holder. A process acquires or releases the lock
+ * by renaming that file. If several processes try at once, only one rename succeeds, even on a
+ * network file system with stale caches or unsynchronized clocks.
  *
- * The holder also renames the file periodically, as a heartbeat. If the old name no longer exists,
- * the holder knows that it has lost the lock.
+ * As a heartbeat, the holder periodically renames the file to increment a counter in the name. If
+ * this rename fails because the file is not found, the holder has lost the lock.
  *
  * The file is named `free` if there is no holder. Otherwise its name has this form:
  *
@@ -14,9 +14,9 @@
  *   1       the format version
  *   beat    the number of heartbeats so far
  *   token   a unique value for each acquisition of the lock
- *   place   an ID of the machine's current boot and of the file system
+ *   place   identifies the running kernel (by its boot ID) and the file system
  *   socket  the inode of the holder's Unix socket, `zabra.lock`
- *   home    the inode of `zabra.holder`, which differs in a copy of the data directory
+ *   home    the inode of `zabra.holder`, used to detect that the data directory was copied
  */
 
 import { randomUUID } from 'node:crypto';

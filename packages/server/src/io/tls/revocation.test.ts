@@ -89,7 +89,7 @@ describe('a revocation check', () => {
     const leaf = lab.leaf({ crls: [crl(), listing()] });
     assert.match(await verdict(trust, leaf), /is revoked$/);
     assert.match(await verdict(trust, leaf), /is revoked$/);
-    assert.match(warnings.join('|'), /^The CRL at [^|]* is not responding[^|]*$/);
+    assert.match(warnings.join('|'), /^The CRL server at [^|]* is not responding[^|]*$/);
   });
 
   it('reads a list from a file URL, and refuses other schemes', async (test) => {

@@ -107,7 +107,7 @@ export class Revocation {
           url,
           startMs,
           error as Error,
-          `The CRL at ${url} is not responding; trying other CRLs first`,
+          `The CRL server at ${url} is not responding; trying other CRLs first`,
         );
         failures.push(`CRL at ${url}: ${(error as Error).message}`);
       }

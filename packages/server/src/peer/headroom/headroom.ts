@@ -237,7 +237,7 @@ export class Headroom {
   decide(refusals: number, costMax: number, who: string): void {
     const wasRefusing = this.refusals !== 0;
     if ((refusals & ~this.refusals & Demand.DELETION) !== 0) {
-      this.#log('error', 'Headroom', `Refusing even deletes: ${who}. Free some disk space`);
+      this.#log('error', 'Headroom', `Refusing deletes as well: ${who}. Free some disk space`);
     }
     this.refusals = refusals;
     this.#costMax = costMax;

@@ -1,15 +1,16 @@
 /**
  * Tracks which observer each client session is connected to (quorum-protocol.md 11.3). This code
- * runs on a follower that serves observers.
+ * runs on an observer master: a follower that observers connect to instead of the leader.
  *
- * The leader does not see these observers, and attributes all their sessions to the follower. It
- * therefore does not notice when a client reconnects from one observer to another, or between an
- * observer and the follower. The follower handles such a move itself, in two ways:
+ * The leader treats the clients of these observers as clients of the follower. It therefore does
+ * not notice when a client reconnects from one observer to another, or between an observer and the
+ * follower. When a client moves away from an observer, the follower itself does two things:
  *
- * - The follower blocks delayed requests from the client's previous observer. Apache ZooKeeper does
- * not block them.
- * - The follower tells the previous observer that the session has moved. Without this message, two
- * servers could each keep a connection for the same session during a leadership transfer.
+ * - It blocks any of the session's requests that still arrive from the old observer. Apache
+ *   ZooKeeper does not block them.
+ * - It tells the old observer that the session has moved. Servers keep their client connections
+ *   open during a leadership transfer, so without this message the old observer and the client's
+ *   new server could both keep a connection for the session.
  */
 
 import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';

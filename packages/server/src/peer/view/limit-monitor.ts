@@ -26,7 +26,7 @@ const STATE_LOG_INTERVAL_MS = 3_600_000;
 const STATE_WARNINGS_MAX = 100;
 
 const SEQUENCE_ADVICE =
-  'Sequential creates fail at the limit. Delete and create this znode again, or use another parent';
+  'Sequential creates fail at the limit. Delete and recreate the parent znode, or use another one';
 const LIST_ADVICE =
   'Java clients cannot read a list that exceeds this limit. Delete children, or raise ' +
   'jute.maxbuffer on clients and servers';

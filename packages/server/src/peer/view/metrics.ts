@@ -198,7 +198,11 @@ const OWN_METRICS: readonly MetricSpec[] = [
     'Servers refused by SASL authentication',
     (s) => s.quorumAuthFailureCount,
   ),
-  counter('stale_requests', 'Requests run after a disconnect or timeout', (s) => s.staleRequests),
+  counter(
+    'stale_requests',
+    'Requests that were executed after the client had disconnected or timed out',
+    (s) => s.staleRequests,
+  ),
   counter('stale_requests_dropped', 'Stale requests dropped', (s) => s.staleRequestsDropped),
   counter('throttled_ops', 'Requests refused for waiting too long', (s) => s.throttledOps),
   counter('request_throttle_wait_count', 'Requests throttled', (s) => s.throttleWaitCount),

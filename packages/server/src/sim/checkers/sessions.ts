@@ -1,7 +1,7 @@
 /**
  * Checks what each client observes:
  * - The zxids in replies never decrease.
- * - A read returns the state at the zxid of its reply.
+ * - A read returns the state of the tree as of the zxid in the reply header.
  * - The result of a write matches the write's transaction.
  *
  * These checks imply that reads are sequentially consistent within a session. They also imply that
@@ -45,8 +45,8 @@ const ORDER = 'Replies are well-formed and come in the order of their requests';
 const NONSENSE = /the server (answered|sent)/;
 const MONOTONE = 'A session never sees an older state';
 const KNOWN_STATE = 'The zxid in a reply belongs to a committed state';
-const READ = 'A read returns the state at the zxid of its reply';
-const ACKNOWLEDGED = 'An acknowledged write is committed at or before the zxid of its reply';
+const READ = 'A read returns the state of the tree as of the zxid in the reply header';
+const ACKNOWLEDGED = 'An acknowledged write is committed at or before the zxid in the reply header';
 const RESULT = 'Write results match the log';
 const UNSENT = 'A request that was never sent has no effect';
 const READ_ONLY = 'A server in read-only mode takes no writes';

@@ -294,7 +294,8 @@ export class ElectionMesh implements ElectionPeerOwner {
   }
 
   onFrameFault(peer: ElectionPeer, message: string): void {
-    this.#host.log('warn', 'QuorumCnxManager', `Closing the connection of ${peer.sid}: ${message}`);
+    const closing = `Closing the election connection to server ${peer.sid}`;
+    this.#host.log('warn', 'QuorumCnxManager', `${closing}: ${message}`);
     this.#dropLink(peer, message);
     this.#forgetStranger(peer);
   }

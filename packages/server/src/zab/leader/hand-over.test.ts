@@ -130,7 +130,7 @@ describe('a leader that transfers leadership', () => {
       'request of 2: 0.5 6 1 a ',
     ]);
     assert.equal(fixture.leader.isHandingOver, false);
-    assert.match(fixture.host.warnings.at(-1) ?? '', /leadership transfer to 3: 3 disconnected/);
+    assert.match(fixture.host.warnings.at(-1) ?? '', /transfer to server 3: 3 disconnected/);
     commit(fixture, [two], zxid);
     assert.deepEqual(fixture.host.takeDeeds(), [`commit ${zxidToHex(zxid)}`]);
   });

@@ -235,7 +235,7 @@ export class HandOver {
   #cancel(why: string): void {
     const wasDraining = this.#stage === 'draining';
     this.#stage = 'idle';
-    this.#log('warn', `Cancelled the leadership transfer to ${this.#successorSid}: ${why}`);
+    this.#log('warn', `Cancelled the leadership transfer to server ${this.#successorSid}: ${why}`);
     if (!wasDraining) return;
     this.#host.onDraining(false);
     const deferred = this.#deferred;

@@ -164,7 +164,7 @@ export class LearnerHandler implements LearnerOwner {
   }
 
   get overfullReason(): string {
-    const limit = 'The limit is lower when memory is short (see zabra.memoryLimit)';
+    const limit = 'The maximum queue size is reduced when memory is low (see zabra.memoryLimit)';
     return `it lags too far behind: ${this.queuedBytes} bytes are queued for it. ${limit}`;
   }
 

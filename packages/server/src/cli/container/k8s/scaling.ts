@@ -106,7 +106,8 @@ async function refuseSplit(view: View, options: ScaleOptions): Promise<void> {
   const leaders = states.filter(([, { mode }]) => mode === 'leader' || mode === 'standalone');
   if (leaders.length > 1) {
     const sids = leaders.map(([sid]) => sid).join(' and ');
-    throw new Error(`Servers ${sids} lead separate ensembles. Stop the one with the wrong data`);
+    const remedy = 'Decide which ensemble has the correct data, and stop the other';
+    throw new Error(`Servers ${sids} lead separate ensembles. ${remedy}`);
   }
   // New pods may have old volumes. A pod that is restarting may then be the other leader.
   const isGrowing = options.formerReplicas > 0 && options.formerReplicas < replicas;
