@@ -28,6 +28,7 @@ import { EncodedPath } from './encoded-path.ts';
 import { NodeStore } from './node-store.ts';
 import { OwnedNodes } from './owned-nodes.ts';
 import { type PathHash, PLAIN_PATH_HASH } from './path-hash.ts';
+import { OWNER } from './record-layout.ts';
 import type { NewSlab } from './slabs.ts';
 import type { RefsView } from './ref-set.ts';
 import type { TreeReader } from './tree-reader.ts';
@@ -352,7 +353,9 @@ export class DataTree {
       aclId,
     );
     nodes.setLoaded(ref, view, statStart);
-    this.#owned.add(ref, nodes.ownerHi(ref), nodes.ownerLo(ref));
+    const ownerHi = view.getInt32(statStart + OWNER);
+    const ownerLo = view.getInt32(statStart + OWNER + 4);
+    if (ownerHi !== 0 || ownerLo !== 0) this.#owned.add(ref, ownerHi, ownerLo);
     this.#digest.add(nodes.nodeDigest(ref));
     return ref;
   }

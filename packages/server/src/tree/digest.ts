@@ -52,7 +52,7 @@ export class TreeDigest {
   add(nodeDigest: number): void {
     const sum = this.lo + nodeDigest;
     this.lo = sum >>> 0;
-    if (sum >= UINT32_SPAN) this.hi = (this.hi + 1) >>> 0;
+    this.hi = (this.hi + Math.floor(sum / UINT32_SPAN)) >>> 0;
   }
 
   subtract(nodeDigest: number): void {

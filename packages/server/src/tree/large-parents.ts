@@ -19,7 +19,6 @@ export const SEQUENCE_MAX = 0x7fffffff;
 const SEQUENCE_TRACKED_MIN = 1 << 24;
 
 export interface Children {
-  childCount(ref: number): number;
   /** Returns 0 if the znode has no children. */
   firstChild(ref: number): number;
   nextSibling(ref: number): number;
@@ -44,14 +43,14 @@ export class LargeParents {
     return longest;
   }
 
-  /** Called after `ref` has become a child of `parent`. */
-  onInserted(parent: number, ref: number): void {
+  /** Called after a child with a name of `nameBytes` was added. `childCount` includes that child. */
+  onInserted(parent: number, childCount: number, nameBytes: number): void {
     const nodes = this.#nodes;
-    const entryBytes = LENGTH_BYTES + nodes.nameBytes(ref);
+    const entryBytes = LENGTH_BYTES + nameBytes;
     const known = this.listBytes.get(parent);
     if (known !== undefined) {
       this.listBytes.set(parent, known + entryBytes);
-    } else if (nodes.childCount(parent) * entryBytes >= MEASURED_BYTES_MIN) {
+    } else if (childCount * entryBytes >= MEASURED_BYTES_MIN) {
       let bytes = 0;
       for (let at = nodes.firstChild(parent); at !== 0; at = nodes.nextSibling(at)) {
         bytes += LENGTH_BYTES + nodes.nameBytes(at);

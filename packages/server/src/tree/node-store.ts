@@ -305,8 +305,10 @@ export class NodeStore {
     } else {
       this.#index.insert(this.#hash.of(path, pathStart, pathEnd), ref);
       linkChild(records, parent, ref);
-      records.setStatInt(parent, CHILD_COUNT, this.childCount(parent) + 1);
-      this.large.onInserted(parent, ref);
+      const childCount = this.childCount(parent) + 1;
+      const nameBytes = pathEnd - pathStart - records.pathBytes(parent) - 1;
+      records.setStatInt(parent, CHILD_COUNT, childCount);
+      this.large.onInserted(parent, childCount, nameBytes);
     }
     this.#count++;
     this.#pathBytes += pathEnd - pathStart;
@@ -355,7 +357,7 @@ export class NodeStore {
   /** Initializes the Stat of a loaded znode from the StatPersisted at `position`. */
   setLoaded(ref: number, source: DataView, position: number): void {
     loadStatPersisted(this.#records, ref, source, position);
-    this.large.onCversion(ref, this.cversion(ref));
+    this.large.onCversion(ref, source.getInt32(position + CVERSION));
   }
 
   /** `contentCrc` is the CRC-32 of path and data, or CRC_UNKNOWN. */

@@ -6,10 +6,10 @@
 import { FIRST_CHILD, NEXT, PARENT, PREV } from './record-layout.ts';
 import type { ZnodeRecords } from './znode-records.ts';
 
+/** `child` must be a new record, whose links are 0. */
 export function linkChild(records: ZnodeRecords, parent: number, child: number): void {
   const first = records.word(parent, FIRST_CHILD);
   records.setWord(child, PARENT, parent);
-  records.setWord(child, NEXT, 0);
   if (first === 0) {
     records.setWord(parent, FIRST_CHILD, child);
     records.setWord(child, PREV, child);

@@ -12,7 +12,14 @@
  * unknown ACL.
  */
 
-import { copyInto, EMPTY_BYTES, JuteReader, readAclVector, utf8Decode } from '@zabra/protocol';
+import {
+  copyInto,
+  EMPTY_BYTES,
+  JuteReader,
+  readAclVector,
+  utf8Decode,
+  zxidFrom,
+} from '@zabra/protocol';
 import { ACL_ID_OPEN } from './acl-table.ts';
 import type { DataTree } from './data-tree.ts';
 import { LongMap } from './long-map.ts';
@@ -198,6 +205,7 @@ export class TreeLoader {
     const dataLength = view.getInt32(pathEnd);
     const dataStart = pathEnd + 4;
     const aclStart = dataStart + Math.max(dataLength, 0);
+    const statStart = aclStart + NODE_TAIL_BYTES.aclId;
     const { nodes } = this.#tree;
     const parent = this.#findParent(buffer, pathStart, pathEnd);
     if (this.#error !== null) return;
@@ -215,10 +223,10 @@ export class TreeLoader {
       dataLength,
       this.#aclIdOf(view.getInt32(aclStart), view.getInt32(aclStart + 4)),
       view,
-      aclStart + NODE_TAIL_BYTES.aclId,
+      statStart,
     );
     this.#last = ref;
-    const czxid = nodes.czxid(ref);
+    const czxid = zxidFrom(view.getInt32(statStart), view.getInt32(statStart + 4));
     if (czxid <= 0 || czxid >= this.#oldestZxid) return;
     this.#oldest = ref;
     this.#oldestZxid = czxid;
