@@ -93,6 +93,7 @@ export function createProgram(): Command {
   addData(program.commandsGroup('Work with data:'));
   addOperations(program.commandsGroup('Operate an ensemble:'));
   addRepairs(program.commandsGroup('Diagnose and repair:'));
+  addFileTools(program);
   addOthers(program.commandsGroup('Other commands:'));
   addInternal(program);
   return withExamples(program, [
@@ -256,7 +257,6 @@ function addRepairs(program: Command): void {
       await (await import('./recover/recover-main.ts')).runRecover(args, options);
     });
   withExamples(recover, ['zabra recover zoo.cfg', 'zabra recover --merge /mnt/zk2/data zoo.cfg']);
-  addFileTools(program);
 }
 
 function addFileTools(program: Command): void {

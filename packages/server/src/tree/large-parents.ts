@@ -43,7 +43,7 @@ export class LargeParents {
     return longest;
   }
 
-  /** Called after a child with a name of `nameBytes` was added. `childCount` includes that child. */
+  /** Called after a child with a name of `nameBytes` was added. `childCount` includes it. */
   onInserted(parent: number, childCount: number, nameBytes: number): void {
     const nodes = this.#nodes;
     const entryBytes = LENGTH_BYTES + nameBytes;
