@@ -62,7 +62,7 @@ it('a member that joined full disks by snapshot sends no snapshots when it leads
   drill.wipe(replaced);
   drill.start(replaced);
   drill.settle();
-  assert.ok(drill.hasSaid(leader, 'Sending SNAP'));
+  assert.ok(drill.hasSaid(leader, 'Sending SNAP zxid=0x20000000'));
   drill.server(leader).kill();
   drill.waitFor('the replaced member to lead', () => drill.leader() === replaced);
   assert.ok(drill.takesGrowth(replaced));

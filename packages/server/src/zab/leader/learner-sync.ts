@@ -60,7 +60,8 @@ export class LearnerSync {
     const how = isFromLog ? `${kind} from the log files` : kind;
     const at = zxidToHex(lastZxid);
     this.#host.log('info', 'LearnerHandler', `Synchronising ${sid} at 0x${at}: ${how}`);
-    const sending = `Sending ${kind} zxid=0x${zxidToHex(plan.zxid)}  for peer sid: ${sid}`;
+    const to = zxidToHex(kind === 'SNAP' ? processed : plan.zxid);
+    const sending = `Sending ${kind} zxid=0x${to}  for peer sid: ${sid}`;
     this.#host.log('info', 'LearnerHandler', sending);
     this.#host.onSynchronise(kind, isFromLog);
     if (isFromLog && search !== null) {
