@@ -194,9 +194,14 @@ describe('SASL between servers', () => {
       2,
       /serverRequireSasl=true: quorum.auth.learnerRequireSasl must also be true/,
     ],
-    ['no JAAS file', () => member(SASL[0] ?? ''), 1, /"QuorumServer" that .*there is no JAAS file/],
-    ['no section of users', () => withJaas(LEARNER, SASL[0] ?? ''), 1, /"QuorumServer" that/],
-    ['no section of its own', () => withJaas(SERVER, SASL[0] ?? ''), 1, /"QuorumLearner" that/],
+    [
+      'no JAAS file',
+      () => member(SASL[0] ?? ''),
+      1,
+      /"QuorumServer" \(set by .*there is no JAAS file/,
+    ],
+    ['no section of users', () => withJaas(LEARNER, SASL[0] ?? ''), 1, /"QuorumServer" \(set by/],
+    ['no section of its own', () => withJaas(SERVER, SASL[0] ?? ''), 1, /"QuorumLearner" \(set by/],
     [
       'a login without a user',
       () => withJaas(`${SERVER}QuorumLearner { ${LOGIN} password="planted"; };`, SASL[0] ?? ''),
