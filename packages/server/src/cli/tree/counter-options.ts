@@ -17,9 +17,10 @@ export function withCounters(command: Command): Command {
     )
     .option(
       '--counter-limit <count>',
-      "Maximum amount by which to increase a znode's sequence counter at the target. Each " +
-        'increment requires creating and deleting a child znode. If a counter needs a larger ' +
-        'increase, the command skips that counter, copies everything else and exits with 1',
+      "Maximum number of increments for copying a znode's sequence counter. ZooKeeper cannot " +
+        'set a counter, so the command increments it by creating and deleting children. ' +
+        'If a counter needs more increments, ' +
+        'the command skips that counter, copies everything else and exits with 1',
       parseCount,
       COUNTER_LIMIT_DEFAULT,
     );
