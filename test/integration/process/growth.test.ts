@@ -76,8 +76,11 @@ describe('volumes that come back empty', { concurrency: 1 }, () => {
 
       await first.end('SIGTERM');
       for (const server of [second, third]) await loseVolume(server);
-      for (const server of servers) server.start();
-      await waitFor('the word of the loss', DEADLINE_MS, () => {
+      // The survivor can only count the empty members that are running (ADR 25).
+      for (const server of [second, third]) server.start();
+      await Promise.all([second, third].map((server) => server.waitUntilServing(DEADLINE_MS)));
+      first.start();
+      await waitFor('the refusal to lead', DEADLINE_MS, () => {
         return /Cannot lead: most of the members .* "zabra recover"/.test(first.log());
       });
       for (const server of servers) assert.equal(await server.mode(), null);

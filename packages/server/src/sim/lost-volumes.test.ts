@@ -42,8 +42,8 @@ function startAfterEmptyOnes(drill: Drill, delayMs: number): void {
   drill.run(5000);
 }
 
-function withData(start: (drill: Drill) => void): Drill {
-  const drill = new Drill();
+function withData(start: (drill: Drill) => void, plan: Partial<Plan> = {}): Drill {
+  const drill = new Drill(plan);
   drill.dismissCheckers();
   start(drill);
   drill.settle();
@@ -52,6 +52,32 @@ function withData(start: (drill: Drill) => void): Drill {
   drill.server(1).kill();
   return drill;
 }
+
+describe('two volumes are lost, and one of the empty members starts late', () => {
+  function startWithoutThird(emptyNeedsAllVoters: boolean): Drill {
+    const drill = withData((fresh) => fresh.start(), { emptyNeedsAllVoters });
+    drill.wipe(2);
+    drill.wipe(3);
+    drill.start(1, 2);
+    drill.run(5000);
+    return drill;
+  }
+
+  it('by default, the survivor leads with its data', () => {
+    const drill = startWithoutThird(false);
+    assert.equal(drill.leader(), 1);
+    assert.equal(drill.read(2, '/kept-0'), 'x');
+  });
+
+  it('with emptyNeedsAllVoters, no member leads', () => {
+    const drill = startWithoutThird(true);
+    assert.equal(drill.leader(), -1);
+    drill.start(3);
+    drill.run(30_000);
+    assert.ok(drill.hasSaid(1, 'Cannot lead: most of the members'));
+    assert.equal(drill.leader(), -1);
+  });
+});
 
 describe('a member with data keeps it at each stage of an election among empty ones', () => {
   const delaysMs = Array.from({ length: 20 }, (_, index) => index * 25);
