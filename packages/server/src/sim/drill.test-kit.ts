@@ -174,6 +174,12 @@ export class Drill {
     return this.#said.filter((line) => line.sid === sid && says.test(line.text)).length;
   }
 
+  /** Returns the first capture group of each log line that matches. */
+  capturesOf(sid: number, pattern: RegExp): string[] {
+    const lines = this.#said.filter((line) => line.sid === sid);
+    return lines.flatMap(({ text }) => pattern.exec(text)?.[1] ?? []);
+  }
+
   hasSaid(sid: number, text: string): boolean {
     return this.#said.some((line) => line.sid === sid && line.text.includes(text));
   }

@@ -62,7 +62,9 @@ it('a member that joined full disks by snapshot sends no snapshots when it leads
   drill.wipe(replaced);
   drill.start(replaced);
   drill.settle();
-  assert.ok(drill.hasSaid(leader, 'Sending SNAP zxid=0x20000000'));
+  const sent = drill.capturesOf(leader, /Sending SNAP zxid=(\w+)/);
+  assert.equal(sent.length, 1);
+  assert.deepEqual(drill.capturesOf(replaced, /Getting a snapshot from leader (\w+)/), sent);
   drill.server(leader).kill();
   drill.waitFor('the replaced member to lead', () => drill.leader() === replaced);
   assert.ok(drill.takesGrowth(replaced));

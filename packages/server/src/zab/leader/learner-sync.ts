@@ -60,9 +60,7 @@ export class LearnerSync {
     const how = isFromLog ? `${kind} from the log files` : kind;
     const at = zxidToHex(lastZxid);
     this.#host.log('info', 'LearnerHandler', `Synchronising ${sid} at 0x${at}: ${how}`);
-    const to = zxidToHex(kind === 'SNAP' ? processed : plan.zxid);
-    const sending = `Sending ${kind} zxid=0x${to}  for peer sid: ${sid}`;
-    this.#host.log('info', 'LearnerHandler', sending);
+    if (kind !== 'SNAP') this.#logSending(kind, plan.zxid, sid);
     this.#host.onSynchronise(kind, isFromLog);
     if (isFromLog && search !== null) {
       const matchPoint = handler.has(Since.MATCH_POINT) ? search.matchPoint : null;
@@ -113,11 +111,15 @@ export class LearnerSync {
       this.#owner.drop(handler, `${count} snapshots are already being sent`);
       return false;
     }
-    handler.startSnapshot(
-      this.#host.openSnapshot(Math.max(0, handler.lastZxid)),
-      this.#host.witness,
-    );
+    const snapshot = this.#host.openSnapshot(Math.max(0, handler.lastZxid));
+    this.#logSending('SNAP', snapshot.zxid, handler.sid);
+    handler.startSnapshot(snapshot, this.#host.witness);
     return true;
+  }
+
+  #logSending(kind: SyncKind, zxid: number, sid: number): void {
+    const text = `Sending ${kind} zxid=0x${zxidToHex(zxid)}  for peer sid: ${sid}`;
+    this.#host.log('info', 'LearnerHandler', text);
   }
 }
 
