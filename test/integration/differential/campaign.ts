@@ -36,7 +36,7 @@ export async function runCampaign(
   try {
     for (let episode = 0; done < operations && failure === null; episode++) {
       const program = new Generator(prng.fork(), peer).program(EPISODE_OPERATIONS);
-      const result = await compareRun(program, `/diff-${episode}-`, pair.ports, peer);
+      const result = await compareRun(program, `/diff-${episode}-`, pair, peer);
       for (const { step, ours } of result.performed) {
         done += operationCount(step);
         coverage.add(ours);
@@ -86,7 +86,7 @@ class Trials {
   async fails(program: Program): Promise<boolean> {
     this.#pair ??= await ServerPair.start(this.#options);
     const root = `/trial-${this.#count++}-`;
-    const result = await compareRun(program, root, this.#pair.ports, this.#options.peer);
+    const result = await compareRun(program, root, this.#pair, this.#options.peer);
     if (!result.isInStep) await this.end();
     if (result.mismatch === null) return false;
     if (this.#shortest === null || sizeOf(result) <= sizeOf(this.#shortest)) {

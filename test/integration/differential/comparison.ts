@@ -9,7 +9,7 @@ import { waitFor } from '../process/wait-for.ts';
 import type { ApachePeer } from './apache-peer.ts';
 import { isQuotaWrite } from './batch-rules.ts';
 import { forgive } from './differences.ts';
-import { HiddenPaths } from './hidden-paths.ts';
+import type { HiddenPaths } from './hidden-paths.ts';
 import type { Program, Request, Step } from './program.ts';
 import { ServerRun } from './server-run.ts';
 import { renderEntry, type StepTranscript } from './transcript.ts';
@@ -47,7 +47,7 @@ export interface Ports {
 export async function compareRun(
   program: Program,
   root: string,
-  ports: Ports,
+  { ports, hidden }: { readonly ports: Ports; readonly hidden: HiddenPaths },
   peer: ApachePeer,
 ): Promise<RunResult> {
   const [real, ours] = await Promise.all([
@@ -56,7 +56,7 @@ export async function compareRun(
   ]);
   const performed: PerformedStep[] = [];
   let mismatch: Mismatch | null = null;
-  const hidden = new HiddenPaths();
+  hidden.beginRun();
   for (const step of program) {
     hidden.learn(step);
     if (ports.realLeader !== undefined && requestsOf(step).some(isQuotaWrite)) {

@@ -286,3 +286,11 @@ describe('the comparer', () => {
     });
   });
 });
+
+it('remembers unreadable znodes outside the subtree of a run (seed 29223185651789)', () => {
+  const hidden = new HiddenPaths();
+  hidden.learn(HIDE);
+  hidden.learn(batch(asked(OpCode.setACL, '/nowhere', [{ perms: 2, scheme: 'ip', id: '::1' }])));
+  hidden.beginRun();
+  assert.deepEqual([hidden.has('/nowhere'), hidden.has('$/hidden')], [true, false]);
+});

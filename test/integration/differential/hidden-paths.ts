@@ -1,5 +1,5 @@
 /**
- * HiddenPaths: the znodes that, going by the requests of a run, may have been unreadable for some
+ * HiddenPaths: the znodes that, going by the requests so far, may have been unreadable for some
  * client at some time. Versions before 3.9 do not always check READ, so their results for these
  * znodes are not compared.
  */
@@ -10,9 +10,16 @@ import type { Step } from './program.ts';
 import { aclOf, flagsOf, isCreate, type Part, partsOf, pathOf } from './request-parts.ts';
 
 export class HiddenPaths {
-  readonly #paths = new Set<string>();
+  #paths = new Set<string>();
   /** Of sequential creates. */
-  readonly #prefixes: string[] = [];
+  #prefixes: string[] = [];
+
+  /** Each run has its own subtree, `$`. Znodes outside it keep their ACLs from earlier runs. */
+  beginRun(): void {
+    const isShared = (path: string): boolean => !path.includes('$');
+    this.#paths = new Set([...this.#paths].filter(isShared));
+    this.#prefixes = this.#prefixes.filter(isShared);
+  }
 
   /** Before the step runs. */
   learn(step: Step): void {

@@ -9,6 +9,7 @@ import type { ApacheKind, ServerKind } from '../process/server-process.ts';
 import { SUPER_DIGEST } from './acls.ts';
 import type { ApachePeer } from './apache-peer.ts';
 import type { Ports } from './comparison.ts';
+import { HiddenPaths } from './hidden-paths.ts';
 
 const PLAIN_CONFIGURATION: readonly string[] = [
   'forceSync=no',
@@ -58,6 +59,7 @@ export class ServerPair {
   readonly #real: TestEnsemble;
   readonly #ours: TestEnsemble;
   readonly ports: Ports;
+  readonly hidden = new HiddenPaths();
 
   private constructor(real: TestEnsemble, ours: TestEnsemble, ports: Ports) {
     this.#real = real;
