@@ -40,7 +40,7 @@ def wait_for(what, condition, timeout_s=20.0):
         if condition():
             return
         time.sleep(0.02)
-    raise AssertionError("waited in vain for " + what)
+    raise AssertionError("timed out waiting for " + what)
 
 
 class Lasting:

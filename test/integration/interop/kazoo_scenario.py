@@ -38,7 +38,7 @@ def wait_for(what, condition, timeout_s=20.0):
         if found:
             return found
         time.sleep(0.02)
-    raise AssertionError("waited in vain for " + what)
+    raise AssertionError("timed out waiting for " + what)
 
 
 def connect():

@@ -59,7 +59,7 @@ async function waitFor(what, condition, timeoutMs = 20_000) {
       .then(condition)
       .catch(() => null);
     if (found) return found;
-    if (Date.now() > end) throw new Error(`waited in vain for ${what}`);
+    if (Date.now() > end) throw new Error(`timed out waiting for ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
 }

@@ -22,7 +22,7 @@ export async function waitFor<T>(
       last = error;
     }
     if (runningMs() > endMs) {
-      throw new DeadlineError(`Waited ${timeoutMs} ms in vain for ${what}; last: ${String(last)}`);
+      throw new DeadlineError(`Waited ${timeoutMs} ms for ${what}; last result: ${String(last)}`);
     }
     await new Promise((resolve) => setTimeout(resolve, everyMs));
   }

@@ -158,7 +158,7 @@ export class Fixture {
 
   until(what: string, isSo: () => boolean, ms = 30_000): void {
     for (const endMs = this.nowMs + ms; !isSo(); ) {
-      if (this.nowMs >= endMs) throw new Error(`Waited in vain for ${what}`);
+      if (this.nowMs >= endMs) throw new Error(`Timed out waiting for ${what}`);
       this.nowMs += 20;
       this.run();
     }

@@ -32,7 +32,7 @@ export class Shell {
     const tookMs = performance.now() - beganMs;
     const { output, stdout, stderr } = started;
     if (code === null) {
-      throw new Error(`Waited ${secondsMax} s in vain for "${command}"; it said: ${output}`);
+      throw new Error(`Waited ${secondsMax} s for "${command}"; its output: ${output}`);
     }
     return { code, output, stdout, stderr, tookMs };
   }

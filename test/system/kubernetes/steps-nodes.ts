@@ -118,7 +118,7 @@ async function drainTwo(tutorial: Tutorial): Promise<void> {
 
 async function drainThird(tutorial: Tutorial, third: string): Promise<void> {
   const { fixture, pods } = tutorial;
-  await fixture.transcript.step('T38', 'drain the node of zk-2, in vain', async (step) => {
+  await fixture.transcript.step('T38', 'fail to drain the node of zk-2', async (step) => {
     const command = tutorial.page.command(drainOf('zk-2'));
     const drain = step.watch(command);
     await pods.until('three refusals', 60, () => drain.output.split(REFUSAL).length > 3);

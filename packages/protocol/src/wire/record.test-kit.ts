@@ -104,7 +104,7 @@ function checkCuts<T>(
         if (mayEndAt(end, w.position)) return;
         const r = new JuteReader().reset(w.toBytes(), 0, end);
         const found = read(r);
-        assert.ok(r.failed || found === null, 'The record read as whole');
+        assert.ok(r.failed || found === null, 'A truncated record was accepted as complete');
         assert.ok(r.position <= end);
       }),
     );

@@ -173,7 +173,7 @@ function addOperations(program: Command): void {
     .command('hand-over')
     .summary('Transfer leadership to another server')
     .description(
-      'Transfer leadership to another server. The request is sent to the server at host:port.\n\n' +
+      'Transfer leadership to another server.\n\n' +
         'By default, host:port must be the leader, which steps down and chooses a successor. ' +
         'With the --to flag, host:port must be the follower that should become the leader.\n\n' +
         'The request is a four-letter word: ydld (yield leadership) by default, or rqld (request ' +
@@ -244,9 +244,8 @@ function addRepairs(program: Command): void {
     )
     .option(
       '--kept <directory>',
-      "Export this server's old data to <directory> instead of recovering (unrelated to --keep). " +
-        "A server whose data conflicts with the leader's adopts the leader's data, and saves its " +
-        'old data in files named zabra.kept.*',
+      'Only export the zabra.kept.* files to <directory>. These files hold data that this ' +
+        "server set aside because it conflicted with the leader's data",
     )
     .option(
       '--yes <confirmation>',

@@ -13,8 +13,8 @@
  * If `zabra.watermark` is missing or invalid, the first condition cannot be checked. Replay then
  * truncates only the kinds of damage that Apache ZooKeeper also tolerates.
  *
- * An older log file may end in a partly written entry only if Apache ZooKeeper wrote the file.
- * Zabra syncs each log file before it starts the next, so in Zabra's files this means corruption.
+ * In older log files, replay accepts a partly written last entry only if Apache ZooKeeper wrote the
+ * file. Zabra syncs each file before it starts the next, so a crash cannot leave such an entry.
  */
 
 import { counterOf, int64Hex, ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -63,7 +63,7 @@ export function mayAnswer(opcode: number, code: number): boolean {
 }
 
 export function checkAnswer(opcode: number, code: number): void {
-  const message = `Nothing says that ${opName(opcode)} is refused with ${errorName(code)}`;
+  const message = `${opName(opcode)} failed with the undeclared error ${errorName(code)}`;
   assert.ok(mayAnswer(opcode, code), message);
 }
 

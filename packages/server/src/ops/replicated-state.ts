@@ -182,7 +182,7 @@ export class ReplicatedState implements LoadOwner {
     const isMulti = result.type === OpCode.multi;
     if (result.code !== ErrorCode.OK && !isMulti) return result.code;
     const op = this.operations.find(opcode);
-    assert(op !== undefined, 'Cannot reply to an operation that is not a write');
+    assert(op !== undefined, 'Cannot build a write reply: the operation is not a write');
     return op.reply(this.database, result, w, request);
   }
 

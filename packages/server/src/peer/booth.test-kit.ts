@@ -103,6 +103,6 @@ export class Booth implements FrameSink {
   }
 
   onFrameError(): void {
-    assert.fail('A frame of ours has no length');
+    assert.fail('The server sent a frame without a length');
   }
 }

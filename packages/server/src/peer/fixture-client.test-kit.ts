@@ -227,7 +227,7 @@ export class FixtureClient {
     const opcodes = [...(this.#asked.get(xid) ?? [])];
     const isKnown = opcodes.length === 0 || opcodes.some((opcode) => mayAnswer(opcode, err));
     const names = opcodes.map(opName).join(' or ');
-    assert.ok(isKnown, `Nothing says that ${names} is refused with ${errorName(err)}`);
+    assert.ok(isKnown, `${names} failed with the undeclared error ${errorName(err)}`);
   }
 
   #goAway(): void {

@@ -131,7 +131,7 @@ export class MemberFixture implements ClientHost, BoothHost {
   /** Turns until nothing more happens by itself; the clock stands still. */
   run(): void {
     for (let count = 0; count < TURNS_MAX; count++) if (!this.turn()) return;
-    assert.fail('The server never comes to rest');
+    assert.fail('The server never became idle');
   }
 
   /** Lets time pass, in turns of 20 ms. */
@@ -145,7 +145,7 @@ export class MemberFixture implements ClientHost, BoothHost {
   /** Lets time pass until it is so; fails after `ms`. */
   until(isSo: () => boolean, ms = 5000): void {
     for (const endMs = this.nowMs + ms; !isSo(); ) {
-      assert.ok(this.nowMs < endMs, `It does not come: ${JSON.stringify(this.says().slice(-10))}`);
+      assert.ok(this.nowMs < endMs, `Timed out; log: ${JSON.stringify(this.says().slice(-10))}`);
       this.pass(20);
     }
   }

@@ -80,7 +80,7 @@ export class ServerFixture implements ClientHost {
   /** Turns until nothing more happens by itself; the clock stands still. */
   run(): void {
     for (let count = 0; count < TURNS_MAX; count++) if (!this.turn()) return;
-    assert.fail('The server never comes to rest');
+    assert.fail('The server never became idle');
   }
 
   /** Lets time pass, in turns of 20 ms. */
@@ -146,6 +146,6 @@ export class ServerFixture implements ClientHost {
 
   #settle(isReady: () => boolean): void {
     for (let count = 0; count < TURNS_MAX && !isReady(); count++) this.turn();
-    assert.ok(isReady(), 'The server does not begin to serve');
+    assert.ok(isReady(), 'The server did not start serving');
   }
 }

@@ -123,7 +123,7 @@ export class EnsembleView {
 function parseConfig(data: Uint8Array | null): EnsembleConfig {
   const text = Buffer.from(data ?? []).toString();
   if (!text.includes('server.')) {
-    const remedy = 'If you only need a backup, pass its zoo.cfg or dataDir instead of its address';
+    const remedy = 'To back up this server, pass its zoo.cfg or dataDir instead of host:port';
     throw new Error(`This server is standalone: add server.N lines to its zoo.cfg. ${remedy}`);
   }
   const { config, error } = parseEnsembleText(text);

@@ -126,7 +126,7 @@ export class Drill {
     const untilUs = this.clock.nowUs + PATIENCE_US;
     while (!isSo()) {
       if (this.clock.nowUs >= untilUs) {
-        throw new Error(`Waited in vain for ${what}:\n${this.state()}`);
+        throw new Error(`Timed out waiting for ${what}:\n${this.state()}`);
       }
       this.clock.runUntil(this.clock.nowUs + everyUs);
     }

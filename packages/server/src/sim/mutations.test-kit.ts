@@ -69,7 +69,7 @@ export const MUTATIONS: readonly Mutation[] = [
     seeds: SEEDS_QUICK,
   },
   {
-    rule: 'A leader counts itself after its own sync',
+    rule: 'A leader counts its own ACK only after it has synced its log',
     file: 'zab/leader/leader-broadcast.js',
     find: 'this.#proposals.add(proposal);',
     replace: `this.#proposals.add(proposal);
@@ -78,7 +78,7 @@ export const MUTATIONS: readonly Mutation[] = [
     seeds: SEEDS_QUICK,
   },
   {
-    rule: 'Who joins gets every proposal that may be committed later',
+    rule: 'A joining learner receives all outstanding proposals',
     file: 'zab/leader/leader-broadcast.js',
     find: 'of this.#proposals.outstanding()) {',
     replace: 'of []) {',
@@ -86,7 +86,7 @@ export const MUTATIONS: readonly Mutation[] = [
     seeds: SEEDS_QUICK,
   },
   {
-    rule: 'Between NEWLEADER and UPTODATE no proposal leaves',
+    rule: 'The leader sends no proposal between NEWLEADER and UPTODATE',
     file: 'zab/leader/learner-handler.js',
     find: "const isUpToDate = this.state !== 'sync' && this.state !== 'acked';",
     replace: 'const isUpToDate = true;',
@@ -94,7 +94,7 @@ export const MUTATIONS: readonly Mutation[] = [
     seeds: SEEDS_QUICK,
   },
   {
-    rule: 'Nobody is told what its version does not know',
+    rule: 'A learner receives only the protocol extensions that it supports',
     file: 'zab/leader/learner-handler.js',
     find: 'return this.zabraVersion >= since;',
     replace: 'return true;',
@@ -103,7 +103,7 @@ export const MUTATIONS: readonly Mutation[] = [
     firstSeed: 5,
   },
   {
-    rule: 'Whose last zxid the log files lack gets no history out of them',
+    rule: 'A DIFF is read from log files only if they contain the last zxid of the learner',
     file: 'log/log-cursor.js',
     find: `if (before === after)
             return true;`,
@@ -148,7 +148,7 @@ export const MUTATIONS: readonly Mutation[] = [
     firstSeed: 7,
   },
   {
-    rule: 'A session stays local until it wants an ephemeral',
+    rule: 'A session stays local until it creates an ephemeral',
     file: 'peer/clients/local-sessions.js',
     find: '!this.#server.state.wantsEphemeral(request)',
     replace: 'false',
@@ -156,7 +156,7 @@ export const MUTATIONS: readonly Mutation[] = [
     seeds: SEEDS_QUICK,
   },
   {
-    rule: 'Read-only mode ends with the search for a leader',
+    rule: 'Read-only mode ends when a leader is elected',
     file: 'peer/member/campaign.js',
     find: `this.#decided = null;
         this.#readOnly.end();`,
@@ -165,7 +165,7 @@ export const MUTATIONS: readonly Mutation[] = [
     seeds: SEEDS_QUICK,
   },
   {
-    rule: 'A write that survived its leader is not submitted again',
+    rule: 'A write that the new leader already has is not submitted again',
     file: 'peer/clients/kept-clients.js',
     find: 'epochOf(proposal.zxid) === this.keptEpoch',
     replace: 'false',
@@ -174,7 +174,7 @@ export const MUTATIONS: readonly Mutation[] = [
     hasCrashes: true,
   },
   {
-    rule: 'A member without a leader answers no pings of kept clients',
+    rule: 'A member does not answer client pings during an election',
     file: 'peer/clients/clients.js',
     find: 'this.stats.bytesReceived += end - start;',
     replace: `if (connection.isWithheld && end - start === 12) {
@@ -207,7 +207,7 @@ export const MUTATIONS: readonly Mutation[] = [
     hasDamage: true,
   },
   {
-    rule: 'Before its repair, a member votes only for a history that has all it acknowledged',
+    rule: 'A damaged member votes only for candidates that have all the writes it acknowledged',
     file: 'log/damage-survey.js',
     find: 'const zxidMax = this.#isEndKnown ? zxidMin :',
     replace: 'const zxidMax = true ? 0 :',
@@ -216,7 +216,7 @@ export const MUTATIONS: readonly Mutation[] = [
     hasDamage: true,
   },
   {
-    rule: 'A member resynchronizes only from one that the evidence shows to be right',
+    rule: 'After a digest mismatch, data is copied only from a member known to be correct',
     file: 'zab/leader/disputes.js',
     find: 'claim === null ? null : this.#evaluate(claim);',
     replace: "claim === null ? null : 'follower';",
@@ -225,7 +225,7 @@ export const MUTATIONS: readonly Mutation[] = [
     hasDamage: true,
   },
   {
-    rule: 'A vote waits for the epochs that it names',
+    rule: 'A member stores its epochs on disk before it votes',
     file: 'log/storage.js',
     find: 'this.#whenSynced(() => this.#whenEpochsStored(next))',
     replace: 'this.#whenSynced(next)',
@@ -233,7 +233,7 @@ export const MUTATIONS: readonly Mutation[] = [
     seeds: SEEDS_NIGHT,
   },
   {
-    rule: 'A connection ends with the role, whatever its client waits for',
+    rule: 'A role change also ends client connections that are in the "closing" state',
     file: 'peer/clients/client-connections.js',
     find: `if (connection.destroy || connection.closeAfterFlush)
                 continue;
@@ -245,9 +245,9 @@ export const MUTATIONS: readonly Mutation[] = [
     seeds: SEEDS_NIGHT,
   },
   {
-    rule: 'A voter that lost its volume has no say',
+    rule: 'A voter with an empty disk waits to hear from all voters before it votes',
     file: 'peer/member/campaign.js',
-    find: 'if (!this.#isWithoutSay || ',
+    find: 'if (!this.#mustHearAllVoters || ',
     replace: 'if (true || ',
     property: /^Each epoch has one leader|^An established leader|quorum/,
     seeds: SEEDS_NIGHT,

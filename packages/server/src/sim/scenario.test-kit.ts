@@ -1,12 +1,11 @@
 /**
  * Scenarios: scripts that run events in a fixed order on a simulated ensemble. Each block has a
  * command, a line `----`, and the expected output. `runScenario` runs the commands and returns the
- * same text with the actual output. Only the faults in the script occur, and all checkers are
- * active.
+ * same text with the actual output. Only the faults in the script occur.
  *
  *   ensemble N SID...      starts N voters and waits for a serving leader; the listed servers
  *                          appear to the others as Apache ZooKeeper servers
- *   servers N              creates N stopped voters without checkers; histories may differ
+ *   servers N              creates N stopped voters, and turns off the invariant checks
  *   alone SID              starts the server in standalone mode, for this start only
  *   settle                 waits until all running servers serve the same state
  *   wait MS                advances simulated time
@@ -111,12 +110,12 @@ class Scenario {
       case 'state':
         return this.#world.state();
       default:
-        throw new Error(`There is no verb "${verb}"`);
+        throw new Error(`Unknown command "${verb}"`);
     }
   }
 
   get #world(): Drill {
-    if (this.#drill === null) throw new Error('A scenario begins with "ensemble"');
+    if (this.#drill === null) throw new Error('A scenario must begin with "ensemble" or "servers"');
     return this.#drill;
   }
 

@@ -86,7 +86,7 @@ export async function examineHistory(
     const first = survey.segments[0];
     // Trusting such logs would lose everything that preceded them.
     if (first !== undefined && counterOf(first.zxid) !== 1) {
-      findings.add('HISTORY-INCOMPLETE', `No snapshot covers the history before "${first.name}"`);
+      findings.add('HISTORY-INCOMPLETE', `Transactions before the log "${first.name}" are missing`);
     } else findings.add('HISTORY-WITHOUT-SNAPSHOT', outcome.failure.message);
     // Retry with the logs trusted, to collect the remaining findings.
     outcome = await dryRun(new DryRunDisk(directories, isLive, watch), {

@@ -17,10 +17,9 @@ export function withCounters(command: Command): Command {
     )
     .option(
       '--counter-limit <count>',
-      "Maximum number of increments for copying a znode's sequence counter. ZooKeeper cannot " +
-        'set a counter, so the command increments it by creating and deleting children. ' +
-        'If a counter needs more increments, ' +
-        'the command skips that counter, copies everything else and exits with 1',
+      "To copy a znode's sequence counter, the command creates and deletes children at the " +
+        'target. If that needs more than <count> children, the command skips the counter, ' +
+        'copies everything else and exits with 1',
       parseCount,
       COUNTER_LIMIT_DEFAULT,
     );

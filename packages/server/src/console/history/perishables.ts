@@ -1,8 +1,8 @@
 /**
- * Checks whether data that the web console is about to restore would soon be lost again. Data is at
- * risk if its znode used to be persistent, but the same path now holds a container or TTL znode.
- * The server deletes such znodes automatically when they have no children. The client protocol does
- * not reveal these znode types, so they are read from snapshots and transaction logs.
+ * Detects when the web console would restore a persistent znode's data into a container or TTL
+ * znode that has replaced it. The server deletes such znodes automatically, so the data could be
+ * lost again. The znode's type is read from snapshots and transaction logs, because the client
+ * protocol does not reveal it.
  */
 
 import { kindOf, type Znode } from '../../subtree/znode.ts';

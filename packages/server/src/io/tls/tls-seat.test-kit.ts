@@ -112,7 +112,7 @@ export async function until(holds: () => boolean): Promise<void> {
   for (let count = 0; count < 500 && !holds(); count++) {
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
-  assert.ok(holds(), 'waited in vain');
+  assert.ok(holds(), 'timed out');
 }
 
 /** Ends what each test of a file has opened, and removes the files of all. */

@@ -1,10 +1,9 @@
 /**
- * Limits how often a server that is short of disk space forwards a write to the leader instead of
- * refusing the write itself (ADR 33).
+ * A server that is short of disk space refuses writes, but occasionally forwards one to the leader
+ * (ADR 33). This file limits how often.
  *
- * An occasional write must be forwarded so that autopurge can free space. Autopurge deletes old
- * files only after new snapshots are taken, and each snapshot needs a new zxid. A forwarded write
- * advances the zxid even if the leader refuses it, because the refusal is an error transaction.
+ * A forwarded write advances the zxid even if the leader refuses it, because the refusal is an
+ * error transaction. The new zxid allows a new snapshot, which lets autopurge delete old files.
  *
  * Error transactions also use disk space, so at most one write per second is forwarded. The
  * interval grows exponentially if no snapshot follows.

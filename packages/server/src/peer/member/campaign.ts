@@ -313,12 +313,12 @@ export class Campaign implements ElectionHost, MeshHost {
   }
 
   #countable(heard: HeardVote): readonly HeardVote[] {
-    if (!this.#isWithoutSay || !isVoterOfAny(this.verifiers, heard.sid)) return [heard];
+    if (!this.#mustHearAllVoters || !isVoterOfAny(this.verifiers, heard.sid)) return [heard];
     return this.#heldVotes.onHeard(heard, this.verifiers, (sid) => this.isConnected(sid));
   }
 
   /** Whether this voter may elect a leader only when all other voters take part. */
-  get #isWithoutSay(): boolean {
+  get #mustHearAllVoters(): boolean {
     return this.emptyNeedsAllVoters && !this.isObserver && isVoterOfAny(this.verifiers, this.sid);
   }
 
