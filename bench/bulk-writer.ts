@@ -34,7 +34,7 @@ export class BulkWriter {
     return new BulkWriter(socket);
   }
 
-  /** One after the other, each when the one before is answered. */
+  /** Sends the frames one at a time, waiting for each reply. */
   async send(frames: readonly Uint8Array[]): Promise<void> {
     for (const frame of frames) {
       const answered = new Promise<void>((resolve) => {
@@ -51,7 +51,7 @@ export class BulkWriter {
   }
 }
 
-/** Multis that do so to `prefix` + 0, 1, ... up to `count`. */
+/** Encodes multis that create or delete `count` znodes, named `prefix` + 0, 1, ... */
 export function multisOf(op: 'create' | 'delete', prefix: string, count: number): Uint8Array[] {
   const frames: Uint8Array[] = [];
   for (let first = 0; first < count; first += OPS_PER_MULTI) {

@@ -22,9 +22,9 @@ import { PacedLoad } from './paced-load.ts';
 
 const CHILD_COUNT = 300_000;
 const REQUESTS_PER_SECOND = 4000;
-/** As long as the interval at which the console polls the members. */
+/** Matches the interval at which the console polls the members. */
 const SLICE_MS = 2000;
-/** After so many slices, the console has made each of its periodic requests. */
+/** Enough slices for the console to make each of its periodic requests. */
 const SLICES_PER_ROUND = 5;
 const TARGETS = { p99Ratio: 1.1, firstPageMs: 1000, peakMib: 400 };
 
@@ -68,7 +68,7 @@ async function measureLatency(ensemble: TestEnsemble, running: ConsoleProcess) {
     return [without, withConsole];
   };
   await runRound();
-  // Both would run on other machines. Here they get only the CPU time that nothing else wants.
+  // The console and its visitor normally run on other machines, so give them only idle CPU time.
   for (const pid of values.shared ? [] : [running.pid, visitor.pid]) {
     execFileSync('chrt', ['--idle', '--all-tasks', '--pid', '0', String(pid)]);
   }

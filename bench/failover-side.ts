@@ -12,13 +12,13 @@ import type { ServerKind, ServerProcess } from '../test/integration/process/serv
 import { waitFor } from '../test/integration/process/wait-for.ts';
 import { type Acknowledgement, SteadyWriter } from './steady-writer.ts';
 
-/** SIGKILL, SIGTERM, or the word by which a server of ours gives up the lead and lives on. */
+/** SIGKILL, SIGTERM, or Zabra's `ydld` command, which transfers leadership without exiting. */
 export type FailoverEvent = 'kill' | 'stop' | 'yield';
 
 export interface FailoverRound {
-  /** From the kill, or the last write before, to the first write under the new leader. */
+  /** Time from the kill, or else the old leader's last write, to the new leader's first write. */
   readonly tookMs: number;
-  /** The longest other pause of writes in this round: what the machine makes of it. */
+  /** The longest pause between writes apart from the failover, as a measure of machine noise. */
   readonly otherMs: number;
   /** Writes that were never answered. */
   readonly unanswered: number;
@@ -28,7 +28,7 @@ export interface FailoverRound {
 
 const PATH = '/failover';
 const DEADLINE_MS = 60_000;
-/** Before the event, so that nobody is idle, and behind it. */
+/** Number of writes before the event, so that no server is idle, and again after it. */
 const WRITES = 200;
 
 export class FailoverSide {
@@ -64,7 +64,7 @@ export class FailoverSide {
     await this.#ensemble.end(failed);
   }
 
-  /** One event, and everything back to where it was but for who leads. */
+  /** Measures one failover, then waits until all three servers are running and in sync again. */
   async round(event: FailoverEvent): Promise<FailoverRound> {
     const leader = await this.#ensemble.leader(DEADLINE_MS);
     const followers = this.#ensemble.servers.filter((server) => server !== leader);
@@ -121,8 +121,8 @@ async function takeAway(leader: ServerProcess, event: FailoverEvent): Promise<vo
 }
 
 /**
- * The new leader's first write after the old one's last, or after a kill; and the longest of the
- * other pauses, which have nothing to do with it.
+ * Returns the time from the kill, or else the old leader's last write, to the new leader's first
+ * write. Also returns the longest pause between two writes of the same epoch.
  */
 function pauseOf(
   acknowledged: readonly Acknowledgement[],
@@ -138,7 +138,7 @@ function pauseOf(
       otherMs = Math.max(otherMs, ms - before.ms);
       continue;
     }
-    // Should one change of the leader follow another, the pause is that of both.
+    // If the leader changes more than once, the pause spans all the changes.
     fromMs ??= before.ms;
     toMs = ms;
   }
@@ -147,7 +147,7 @@ function pauseOf(
   return { tookMs: toMs - fromMs, otherMs };
 }
 
-/** Each write that was acknowledged is there, and no more than those that were sent. */
+/** Checks that the number of applied writes is between the numbers acknowledged and sent. */
 function evaluate(writer: SteadyWriter, applied: number): void {
   const acknowledged = writer.acknowledged.length;
   if (applied >= acknowledged && applied <= acknowledged + writer.unanswered) return;

@@ -27,7 +27,7 @@ interface Row {
   readonly rounds: FailoverRound[];
 }
 
-/** From the old leader's last write to the new one's first; with a kill, from the kill. */
+/** A failover lasts from the kill, or else the old leader's last write, to the new one's first. */
 const EVENTS: Readonly<Record<FailoverEvent, string>> = {
   kill: 'SIGKILL of the leader',
   stop: 'SIGTERM of the leader',
@@ -54,7 +54,7 @@ const blockCount = numberOf('--block', values.block, 1);
 
 async function measure(sides: readonly FailoverSide[]): Promise<void> {
   for (const side of sides) {
-    // What has never run is slow once, on either side.
+    // Warm up each system: the first run of each event is slow.
     for (const { event, kind } of ROWS) if (kind === side.kind) await side.round(event);
   }
   for (let done = 0; done < roundCount; done += blockCount) {

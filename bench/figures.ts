@@ -2,7 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 
-/** Of no numbers: NaN. */
+/** Returns NaN for an empty list. */
 export const quantile = (numbers: readonly number[], q: number): number => {
   const sorted = [...numbers].sort((a, b) => a - b);
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * q))] ?? Number.NaN;
@@ -16,14 +16,14 @@ export function medianInterval(numbers: readonly number[]): [number, number] {
   return [quantile(numbers, 0.5 - margin), quantile(numbers, 0.5 + margin)];
 }
 
-/** What an option was given. */
+/** Parses a numeric option, which must be finite and not below `least`. */
 export function numberOf(option: string, text: string, least: number): number {
   const number = Number(text);
   if (text.trim() !== '' && number >= least && number < Number.POSITIVE_INFINITY) return number;
   throw new Error(`Cannot measure: ${option} is "${text}", expected a number of at least ${least}`);
 }
 
-/** The `java` that Apache's servers run on. */
+/** Returns the version of the JVM that runs the Apache servers. */
 export function javaVersion(): string {
   const { stderr } = spawnSync('java', ['-version'], { encoding: 'utf8' });
   const version = /"([^"]+)"/.exec(stderr)?.[1];

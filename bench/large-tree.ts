@@ -81,7 +81,7 @@ async function secondsToStart(server: ServerProcess): Promise<number> {
 
 async function compareStarts(ours: ServerProcess): Promise<void> {
   const older = new ServerProcess('zabra-0.2.0', ours.configFile, ours.logFile, ours.clientPort);
-  // Builds that release.
+  // Starting the older release builds it.
   older.start();
   await older.end('SIGKILL');
   const ratios: number[] = [];

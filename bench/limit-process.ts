@@ -24,7 +24,7 @@ export class LimitProcesses {
   /** Returns the new server's quorum port. */
   async #add(numbers: readonly number[], environment: object): Promise<number> {
     const directory = mkdtempSync(join(this.#directory, 'server-'));
-    // With the niceness of the servers in tests.
+    // Use the same niceness as the test servers.
     const args = ['-n', '1', process.execPath, PROGRAM, directory, ...numbers.map(String)];
     const child = spawn('nice', args, {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],

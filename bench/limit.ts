@@ -25,11 +25,11 @@ import type { Machine } from '#server/peer/api/machine.js';
 import { type ListenKind, type Output, Ready } from '#server/peer/api/ready.js';
 
 const LOG = 'log';
-/** As `preAllocSize` of a server. */
+/** Matches the server's `preAllocSize`. */
 const PREALLOCATED_BYTES = 64 << 20;
 const BLOCK_BYTES = 4096;
 const FRAME_BYTES_MAX = 1 << 20;
-/** Length, header and Stat: the answer to `setData`. */
+/** Size of a `setData` reply: length, header and Stat. */
 const ANSWER_BYTES = 4 + 16 + 68;
 
 /**

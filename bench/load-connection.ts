@@ -63,7 +63,7 @@ export class LoadConnection {
     this.#send(shape.outstanding);
   }
 
-  /** Sends nothing more and resolves when every reply is there. */
+  /** Stops sending, and resolves when all replies have arrived. */
   async drain(): Promise<void> {
     this.#stopping = true;
     if (this.#inFlight === 0) return;
@@ -121,7 +121,7 @@ export class LoadConnection {
     let got = 0;
     this.#splitter.push(chunk, (view, at) => {
       const xid = view.getInt32(at);
-      // Events and pings.
+      // Skip watch events and ping replies.
       if (xid < 0) return;
       got++;
       if (view.getInt32(at + 12) !== 0) this.#errors++;

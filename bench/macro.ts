@@ -30,7 +30,7 @@ import { Side, type Slice } from './side.ts';
 
 type SideName = 'zabra' | 'apache' | 'limit';
 
-/** What each side did under one shape; the limit has no part in reads. */
+/** Each system's results for one workload. `limit.ts` does not run read workloads. */
 interface Comparison {
   readonly shape: BenchShape;
   readonly slices: ReadonlyMap<SideName, Slice[]>;
@@ -62,7 +62,7 @@ const conditions: Conditions = {
   environment: { ...PRODUCTION_JVM, ...(syncMs > 0 ? slowSyncs(directory, syncMs) : {}) },
   tls: values.tls ? makeTls(directory) : null,
 };
-/** The limit has no TLS. The guard omits it, because that ratio depends much on the disk. */
+/** `limit.ts` has no TLS. The guard also omits it, as that ratio depends heavily on the disk. */
 const SIDES: readonly SideName[] =
   isGuard || values.tls ? ['zabra', 'apache'] : ['zabra', 'apache', 'limit'];
 const KEPT = join(CHECKOUT, 'bench/ratios.json');
@@ -72,7 +72,7 @@ async function startSide(name: SideName, servers: number): Promise<Side> {
   return await Side.start(name === 'zabra' ? name : 'apache-3.9.5', servers, conditions);
 }
 
-/** Adds so many slices of each side; the sides take turns. */
+/** Measures `count` more slices of each system, alternating between the systems. */
 async function measure(
   { shape, slices }: Comparison,
   sides: ReadonlyMap<SideName, Side>,
@@ -90,7 +90,7 @@ async function measure(
   for (const { side } of pairs) side.disconnect();
 }
 
-/** With servers of their own. */
+/** Measures the comparisons on newly started servers. */
 async function measureAll(comparisons: readonly Comparison[], count: number): Promise<void> {
   for (const servers of new Set(comparisons.map(({ shape }) => shape.servers))) {
     const sides = new Map<SideName, Side>();
@@ -105,7 +105,7 @@ async function measureAll(comparisons: readonly Comparison[], count: number): Pr
   }
 }
 
-/** Our rate to that of the side, round by round. */
+/** Returns the ratio of Zabra's throughput to the named system's, for each round. */
 function ratiosTo(name: SideName, { slices }: Comparison): number[] {
   const [ours = [], theirs = []] = [slices.get('zabra'), slices.get(name)];
   return ours.map(({ perSecond }, round) => perSecond / (theirs[round]?.perSecond ?? 0));
@@ -167,7 +167,7 @@ function readKept(): Ratios {
 function keep(ratios: Ratios, machine: string): void {
   const command = `npm run bench -- ${process.argv.slice(2).join(' ')}`;
   const text = JSON.stringify({ command, machine, ratios }, null, 2);
-  // One line for each list.
+  // Put each array on one line.
   const lines = text.replace(/\[[^\]]*\]/g, (list) => JSON.stringify(JSON.parse(list)));
   writeFileSync(KEPT, `${lines}\n`);
 }
@@ -186,7 +186,7 @@ async function main(): Promise<void> {
     const names = SIDES.filter((name) => name !== 'limit' || shape.payloadBytes > 0);
     return { shape, slices: new Map(names.map((name) => [name, [] as Slice[]])) };
   });
-  // Two starts of a server differ more than two slices of one, so the guard starts them each time.
+  // Results vary more between server starts than between slices, so the guard restarts each round.
   const [starts, count] = isGuard ? [roundCount, 1] : [1, roundCount];
   for (let start = 0; start < starts; start++) await measureAll(comparisons, count);
   const machine = `${javaVersion()}, Node ${process.version}, ${cpus().length} cores`;

@@ -23,14 +23,14 @@ const RETRY_MS = 100;
 const RETRIES_MAX = 100;
 
 export interface Outcome {
-  /** Requests answered, or sessions that came back. */
+  /** Number of requests answered, or of sessions resumed. */
   readonly count: number;
   readonly readP99Ms?: number;
   readonly writeP99Ms?: number;
 }
 
 export interface Load {
-  /** Runs until `isOver` says so and its requests are answered; throws if a session is lost. */
+  /** Runs until `isOver` is true and all requests are answered. Throws if a session is lost. */
   run(isOver: () => boolean): Promise<Outcome>;
 }
 
@@ -86,7 +86,7 @@ class Line {
     return line;
   }
 
-  /** Drops the connection and resumes the session; as a client does, it tries again. */
+  /** Drops the connection and resumes the session on `port`, retrying as a real client would. */
   async moveTo(port: number): Promise<void> {
     // A reset leaves no local port in TIME_WAIT.
     this.#socket?.removeAllListeners('close').resetAndDestroy();
@@ -108,7 +108,7 @@ class Line {
     return new Promise((resolve, reject) => {
       if (this.#socket === null) throw new Error('The server closed a connection');
       this.#waiting.push((error) => (error === null ? resolve() : reject(error)));
-      // Requests of one tick leave in one write.
+      // Batch the requests of one tick into one write.
       this.#socket.cork();
       this.#socket.write(request);
       process.nextTick((socket: Socket) => socket.uncork(), this.#socket);
@@ -201,7 +201,7 @@ async function probe(port: number): Promise<Load> {
     while (!isOver()) {
       const sentMs = performance.now();
       const sample = line.ask(request).then(() => performance.now() - sentMs);
-      // A failure is reported below, when all are awaited.
+      // A failure is reported below, where all samples are awaited.
       sample.catch(() => {});
       samples.push(sample);
       await sleep(PROBE_INTERVAL_MS);

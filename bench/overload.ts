@@ -28,10 +28,10 @@ const SCENARIOS = [
 ] as const;
 type Scenario = (typeof SCENARIOS)[number];
 
-/** Background work that one side's round has left does not reach into the other's. */
+/** Pause between rounds, so that one system's background work does not affect the other. */
 const REST_MS = 300;
 
-/** The probe shares the CPUs with the servers, and should not measure its own wait for one. */
+/** The probe shares CPUs with the servers. High priority keeps CPU waits out of its latency. */
 const PROBE_NICENESS = -20;
 
 const { values } = parseArgs({
@@ -52,7 +52,7 @@ interface Round {
   readonly readP99Ms: number;
   readonly writeP99Ms: number;
   readonly floodPerSecond: number;
-  /** Of the three servers, for each operation of the flood. */
+  /** Total CPU time of the three servers, per flood operation. */
   readonly cpuUs: number;
 }
 
@@ -70,7 +70,7 @@ function nextOutcome(child: ChildProcess): Promise<Outcome> {
 
 class Contender {
   readonly rounds: Round[] = [];
-  /** An election, or a lost session or connection; no more rounds are run then. */
+  /** Set after an election or a lost session or connection. No further rounds are run. */
   failure: string | null = null;
   readonly #ensemble: TestEnsemble;
   readonly #loads: ChildProcess[] = [];
@@ -179,7 +179,7 @@ function report({ name, what, goal }: Scenario, ours: Contender, apache: Contend
 
 console.log(`Zabra on Node ${process.versions.node} against Apache 3.9.5 on ${javaVersion()}`);
 for (const scenario of chosen) {
-  // The ratios of single reconnect rounds differ by a factor of ten, so their median needs more.
+  // Reconnect ratios vary tenfold between rounds, so their median needs more rounds.
   const roundsDefault = scenario.name === 'reconnects' ? '21' : '5';
   const rounds = numberOf('rounds', values.rounds ?? roundsDefault, 1);
   const ours = await Contender.create('zabra');

@@ -12,7 +12,7 @@ import { FrameSplitter, openSession } from './raw-session.ts';
 
 const TICK_MS = 2;
 const SLOTS = 1 << 16;
-/** One request in so many is a write. */
+/** One in this many requests is a write. */
 const WRITE_EVERY = 5;
 
 export interface Latency {
@@ -96,7 +96,7 @@ export class PacedLoad {
     return load;
   }
 
-  /** Sends so many requests a second in all, spread over the connections, until `stop`. */
+  /** Sends a total of `perSecond` requests per second across the connections, until `stop`. */
   async run(perSecond: number): Promise<void> {
     this.#isRunning = true;
     const startMs = performance.now();
@@ -116,7 +116,7 @@ export class PacedLoad {
     for (const connection of this.#connections) connection.close();
   }
 
-  /** Of the requests that were due between the two moments. */
+  /** Returns the latency of the requests that were due in [fromMs, toMs). */
   between(fromMs: number, toMs: number): Latency {
     const took = this.#samples
       .filter(({ dueMs }) => dueMs >= fromMs && dueMs < toMs)

@@ -20,7 +20,7 @@ export function usageOf(pids: readonly number[]): Usage {
   };
 }
 
-/** Fields 14 and 15 of proc_pid_stat(5): in user mode and in the kernel. */
+/** Returns user plus kernel CPU time: fields 14 and 15 of proc_pid_stat(5). */
 function processorUs(pid: number): number {
   const fields = textOf(`/proc/${pid}/stat`).split(') ').at(-1)?.split(' ') ?? [];
   return (Number(fields[11]) + Number(fields[12])) * MICROSECONDS_PER_TICK;

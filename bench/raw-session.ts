@@ -12,7 +12,7 @@ import {
 const SESSION_TIMEOUT_MS = 40_000;
 const LENGTH_BYTES = 4;
 
-/** What a client that comes back must know of its session. */
+/** The credentials that a client needs to resume its session. */
 export interface Session {
   readonly hi: number;
   readonly lo: number;
@@ -21,7 +21,7 @@ export interface Session {
 
 const NEW_SESSION: Session = { hi: 0, lo: 0, password: new Uint8Array(16) };
 
-/** Connects, shakes hands, and leaves the socket without listeners for its data. */
+/** Waits for the connection and performs the handshake. Leaves no data listener on the socket. */
 export async function openSession(socket: Socket, session = NEW_SESSION): Promise<Session> {
   await new Promise<void>((resolve, reject) => {
     socket.once('connect', resolve);
@@ -62,7 +62,7 @@ export async function openSession(socket: Socket, session = NEW_SESSION): Promis
 export class FrameSplitter {
   #held: Buffer = Buffer.alloc(0);
 
-  /** Visits each whole frame with the offset behind its length. */
+  /** Calls `visit` for each complete frame, with the offset after the length prefix. */
   push(chunk: Buffer, visit: (view: DataView, at: number) => void): void {
     const bytes = this.#held.length > 0 ? Buffer.concat([this.#held, chunk]) : chunk;
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);

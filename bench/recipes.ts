@@ -68,7 +68,7 @@ function usedMib(): number {
 async function tree(servers: string, writer: z.ZooKeeperClient, size: number): Promise<void> {
   const path = `/tree-${size}`;
   await fill(writer, `${path}/z`, size);
-  // A function, so that nothing of the first loop is alive when the second one is measured.
+  // A separate scope, so that no object from the first measurement is live during the second.
   const measure = async (isCopied: boolean): Promise<void> => {
     await using zk = await z.connect(servers);
     const what = `watchTree of ${size}${isCopied ? ', copies' : ', changes'}`;
@@ -110,7 +110,7 @@ async function crowd(servers: string, observer: z.ZooKeeperClient, size: number)
   await Promise.all(clients.map((zk) => zk.close()));
 }
 
-/** The two queues take turns, so that they meet the same noise. The first listing counts too. */
+/** Alternates between two queues, so that both see the same noise. The first listing is timed. */
 async function take(zk: z.ZooKeeperClient, size: number): Promise<void> {
   const queues = [500, size].map((length) => ({ length, path: `/q-${size}-${length}`, ms: 0 }));
   for (const { path, length } of queues) await fill(zk, `${path}/qn-`, length);

@@ -15,9 +15,9 @@ import { type BenchShape, FULL_SHAPES } from './shapes.ts';
 import { Side } from './side.ts';
 
 const SLICE_MS = 500;
-/** The signal arrives, and a read in flight completes. */
+/** Time for the signal to arrive and for a read in flight to complete. */
 const SWITCH_MS = 20;
-/** Warms up the servers and makes a log that takes the scrub longer than the benchmark. */
+/** Duration of the warm-up, which writes more log than the scrub can read during the benchmark. */
 const FILL_MS = 10_000;
 const SHAPES = FULL_SHAPES.filter(
   ({ name, servers }) => servers === 3 && / x 1, /.test(name) && name.startsWith('writes'),
@@ -27,7 +27,7 @@ type Mode = (typeof MODES)[number];
 
 interface Sample {
   readonly p99Ms: number;
-  /** From the medium, by one server. */
+  /** One server's read rate from the physical disk. */
   readonly readMibPerSecond: number;
 }
 
@@ -72,7 +72,7 @@ for (const shape of SHAPES) {
     await side.run(shape, FILL_MS);
     const samples: Record<Mode, Sample[]> = { paused: [], scrubbing: [], control: [] };
     for (let round = 0; round < rounds; round++) {
-      // All six orders take turns, because a slice pays for work that the previous one has left.
+      // Cycle through all six orders, because work left by one slice slows down the next.
       const order = MODES.map((_, place) => MODES[(place + round) % MODES.length] as Mode);
       for (const mode of round % 2 === 0 ? order : order.reverse()) {
         samples[mode].push(await sample(side, shape, mode));

@@ -9,9 +9,9 @@ export interface BenchShape {
   readonly name: string;
   readonly servers: 1 | 3;
   readonly connections: number;
-  /** Of data that an operation writes; 0 for reads. */
+  /** Bytes of data that one operation writes; 0 for reads. */
   readonly payloadBytes: number;
-  /** Our rate is to be at least this many times that of the other side. */
+  /** The minimum target ratio of Zabra's throughput to each other system's. */
   readonly wanted: { readonly apache: number; readonly limit?: number };
   readonly shape: Shape;
 }
@@ -43,7 +43,7 @@ function createSequential(w: JuteWriter, _n: number): void {
   w.int(2);
 }
 
-/** The first requests of every run: the root and the keys. */
+/** Encodes the setup requests of a run, which create the root and then the keys. */
 export function createKey(w: JuteWriter, n: number): void {
   w.string(n === 0 ? ROOT : pathOf(n - 1));
   w.bytes(KIB);
@@ -53,7 +53,7 @@ export function createKey(w: JuteWriter, n: number): void {
 
 type Load = Pick<BenchShape, 'connections' | 'payloadBytes' | 'shape'>;
 
-/** So many connections, each with so many requests under way. */
+/** A read workload with `outstanding` requests in flight on each connection. */
 const reads = (connections: number, outstanding: number): Load => ({
   connections,
   payloadBytes: 0,
@@ -74,7 +74,7 @@ const READS = { name: 'reads 12 x 50, 1 KiB', wanted: { apache: 4 }, ...reads(12
 const WRITES = { name: 'writes 12 x 50, 1 KiB', ...writes(12, 50) };
 const WRITERS = { name: 'writes 60 x 1, 1 KiB', wanted: { apache: 3.5 }, ...writes(60, 1) };
 
-/** Those of the quick run and of the guard. */
+/** The workloads of `--quick` and `--guard`. */
 export const QUICK_SHAPES: readonly BenchShape[] = [
   { ...READS, servers: 1 },
   { ...WRITES, servers: 1, wanted: { apache: 3.5, limit: 0.6 } },

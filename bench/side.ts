@@ -22,13 +22,13 @@ export interface Slice {
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /** Processor time of all servers for each operation. */
+  /** Total CPU time of all servers, per operation. */
   readonly processorUs: number;
-  /** Of all servers; without writes 0. */
+  /** Total disk write rate of all servers; 0 for read workloads. */
   readonly diskMbPerSecond: number;
 }
 
-/** What a side needs of an ensemble. */
+/** The part of an ensemble's interface that Side uses. */
 export interface Servers {
   readonly servers: readonly Pick<ServerProcess, 'clientPort' | 'pid'>[];
   end(failed?: boolean): Promise<void>;
@@ -64,7 +64,7 @@ export class Side<Ensemble extends Servers = Servers> {
     return side;
   }
 
-  /** With servers that serve, and have nothing yet. */
+  /** Wraps a running, empty ensemble and creates the workloads' znodes. */
   static async of<Ensemble extends Servers>(ensemble: Ensemble): Promise<Side<Ensemble>> {
     const filler = new LoadConnection();
     await filler.open(ensemble.servers[0]?.clientPort as number);
@@ -107,7 +107,7 @@ export class Side<Ensemble extends Servers = Servers> {
     if (errors > 0) throw new Error(`${errors} requests of "${shape.name}" failed`);
     const latencies = taken.flatMap(({ latencies: l }) => l);
     const replies = taken.reduce((sum, { replies: r }) => sum + r, 0);
-    // Where the system does not count them, those that each server was given.
+    // If the OS does not count written bytes, use the payload that each server received.
     const payloadBytes = replies * shape.payloadBytes * pids.length;
     const writtenBytes = after.writtenBytes - before.writtenBytes || payloadBytes;
     return {

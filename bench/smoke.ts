@@ -17,7 +17,7 @@ const ATTEMPTS = 3;
 interface Floor {
   readonly name: string;
   readonly unit: string;
-  /** The figure must be at least this (rates), or at most (times). */
+  /** A minimum for rates, or a maximum for times. */
   readonly bound: number;
   readonly atLeast: boolean;
 }
@@ -25,7 +25,7 @@ interface Floor {
 const START: Floor = { name: 'start to serving', unit: 'ms', bound: 5000, atLeast: false };
 const FAILOVER: Floor = { name: 'leader killed to write', unit: 'ms', bound: 4000, atLeast: false };
 const ONE_WRITE: Floor = { name: 'one writer, median', unit: 'ms', bound: 25, atLeast: false };
-/** Operations a second, by the name of the shape. */
+/** Minimum operations per second, by workload name. */
 const RATES: readonly (readonly [string, number])[] = [
   ['reads 12 x 50, 1 KiB', 15_000],
   ['writes 12 x 50, 1 KiB', 3000],
@@ -36,7 +36,7 @@ const RATES: readonly (readonly [string, number])[] = [
 let passed = 0;
 let failed = 0;
 
-/** What else the machine does only makes a figure worse: up to three are taken, the best counts. */
+/** Takes the best of up to three attempts, because machine noise can only worsen a result. */
 async function evaluate(floor: Floor, measure: () => Promise<number>): Promise<void> {
   const { name, unit, bound, atLeast } = floor;
   const isGood = (one: number): boolean => (atLeast ? one >= bound : one <= bound);
@@ -59,7 +59,7 @@ function shapeOf(name: string): BenchShape {
   return found;
 }
 
-/** Milliseconds from the end of the leader to the next write that succeeds on the others. */
+/** Returns the time in ms from the leader's exit to the next successful write. */
 async function failover(ensemble: TestEnsemble): Promise<number> {
   for (const server of ensemble.servers) {
     if (!server.running) server.start();
@@ -99,7 +99,7 @@ async function run(side: Side<TestEnsemble>): Promise<void> {
   await evaluate(FAILOVER, () => failover(side.ensemble));
 }
 
-/** The last one that was started. */
+/** Holds the most recently started ensemble. */
 const sides: Side<TestEnsemble>[] = [];
 let broken = false;
 try {

@@ -10,24 +10,24 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { JuteWriter, OpCode } from '@zabra/protocol';
 import { FrameSplitter, openSession, type Session } from './raw-session.ts';
 
-/** Between two attempts to connect. */
+/** Pause between connection attempts. */
 const RETRY_MS = 2;
-/** A server that says nothing for so long has lost the client. */
+/** The client drops a connection that has been idle for this long. */
 const SILENCE_MS = 20_000;
 const DATA = new Uint8Array(100).fill(0x78);
-/** Where a reply has its zxid, whose upper half is the epoch, and its error. */
+/** Offsets in a reply of the epoch (the upper half of the zxid) and of the error code. */
 const EPOCH_AT = 4;
 const ERROR_AT = 12;
 
 export interface Acknowledgement {
   readonly ms: number;
-  /** Of the leader that ordered the write. */
+  /** The epoch of the leader that ordered the write. */
   readonly epoch: number;
 }
 
 export class SteadyWriter {
   readonly acknowledged: Acknowledgement[] = [];
-  /** Writes whose connection broke before the answer: they may have been applied or not. */
+  /** Writes whose connection broke before the reply. They may or may not have been applied. */
   unanswered = 0;
   connections = 0;
   readonly #ports: readonly number[];
@@ -45,7 +45,7 @@ export class SteadyWriter {
     this.#path = path;
   }
 
-  /** It ended by itself, because a write was refused. */
+  /** True after `stop`, or after a server has rejected a write. */
   get isStopped(): boolean {
     return this.#isStopping;
   }
@@ -54,7 +54,7 @@ export class SteadyWriter {
     this.#running = this.#run();
   }
 
-  /** Sends nothing more; resolves when the last write is answered. */
+  /** Stops sending, and resolves when the last write is answered. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     await this.#running;
@@ -79,7 +79,7 @@ export class SteadyWriter {
     }
   }
 
-  /** Until the connection breaks, or nothing more is to be written. */
+  /** Writes until the connection breaks or the writer stops. */
   #writeThrough(socket: Socket): Promise<void> {
     const splitter = new FrameSplitter();
     return new Promise((resolve) => {
@@ -91,7 +91,7 @@ export class SteadyWriter {
       };
       socket.on('data', (chunk: Buffer) => {
         splitter.push(chunk, (view, at) => {
-          // Answers to what nobody has asked are events and pings.
+          // Skip watch events and ping replies.
           if (view.getInt32(at) !== this.#xid) return;
           const code = view.getInt32(at + ERROR_AT);
           if (code !== 0) this.#fail(new Error(`A write was refused with code ${code}`));

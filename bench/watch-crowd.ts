@@ -44,7 +44,7 @@ class Watcher {
     socket.on('close', () => process.exit(1));
   }
 
-  /** Watches `prefix` + 0, 1, ... for whatever happens to them. */
+  /** Sets an `exists` watch on each of `prefix` + 0, 1, ... */
   async watchAll(): Promise<void> {
     for (let first = 0; first < paths; first += BATCH) {
       const w = new JuteWriter(BATCH * 64);

@@ -31,7 +31,7 @@ interface Shape {
   readonly name: string;
   readonly about: string;
   readonly sessions: number;
-  /** Watched by each session. */
+  /** Number of paths that each session watches. */
   readonly paths: number;
   /** The targets: the time to the last event, and the factor on other clients' p99. */
   readonly firedMsMax: number;
@@ -109,7 +109,7 @@ function line(name: string, { count, p50Ms, p99Ms, maxMs }: Latency): string {
   return `  others ${name.padEnd(7)} ${figures} ms (p50, p99, longest of ${count})`;
 }
 
-/** What one round has measured. */
+/** The measurements of one round. */
 interface Round {
   readonly setMs: number;
   readonly bytes: number;
@@ -129,7 +129,7 @@ interface Scene {
   readonly pid: number;
 }
 
-/** The znodes come, are watched, and go. */
+/** Creates the znodes, sets the watches, and deletes the znodes to trigger them. */
 async function playRound({ shape, writer, crowd, others, port, pid }: Scene): Promise<Round> {
   await writer.send(multisOf('create', PREFIX, shape.paths));
   const deletions = multisOf('delete', PREFIX, shape.paths);
@@ -177,7 +177,7 @@ function report(shape: Shape, round: Round): void {
   console.log(line('during', busy));
 }
 
-/** True when the rounds after the first, by their medians, are within the targets. */
+/** Returns whether the medians of all rounds except the first meet the targets. */
 function evaluate(shape: Shape, rounds: readonly Round[]): boolean {
   const warm = rounds.slice(1);
   const firedMs = median(warm.map((round) => round.firedMs));

@@ -50,7 +50,7 @@ interface Part<T> {
   readonly read: (r: JuteReader) => T | null;
 }
 
-/** Erases the record's type, so that parts of all kinds can stand in one table. */
+/** Erases the record's type, so that one table can hold records of different types. */
 function part<T>(
   write: (w: JuteWriter, value: T) => void,
   read: (r: JuteReader) => T | null,

@@ -98,7 +98,7 @@ const PRIMITIVES: ReadonlyMap<string, fc.Arbitrary<Put>> = new Map([
   ['boolean', put(fc.boolean(), (w, value) => w.bool(value))],
   ['byte', put(fc.nat(255), (w, value) => w.byte(value))],
   ['int', put(int32, (w, value) => w.int(value))],
-  // Zxids, times and ids: within what all of them are read back from exactly.
+  // Use the range in which zxids, times and IDs all round-trip exactly.
   ['long', put(fc.maxSafeNat(), (w, value) => w.number(value))],
   ['buffer', put(fc.uint8Array({ maxLength: 9 }), (w, value) => w.bytes(value))],
   ['ustring', put(fc.string({ unit: 'grapheme', maxLength: 9 }), (w, value) => w.string(value))],
@@ -108,7 +108,7 @@ function isRecord(type: string): type is RecordName {
   return Object.hasOwn(RECORD_TABLE, type);
 }
 
-/** How one value of a type of the table is put on the wire, by nothing but the table. */
+/** Generates writers for random values of a type, using only the record table. */
 function valuesOf(type: string): fc.Arbitrary<Put> {
   const element = /^vector<(.+)>$/.exec(type)?.[1];
   if (element !== undefined) {

@@ -9,7 +9,7 @@ import type { Socket } from 'node:net';
 import { test } from 'node:test';
 import { AddressRace } from './address-race.ts';
 
-/** An address that accepts or refuses after so many ms; `dead` says nothing for ever. */
+/** Delay in ms before an address accepts or refuses. A `dead` address never responds. */
 interface Script {
   readonly accepts?: number;
   readonly refuses?: number;
@@ -21,9 +21,9 @@ interface Row {
   readonly name: string;
   readonly addresses: readonly Script[];
   readonly withinMs?: number;
-  /** `winner at ms`, or the reasons that there is none. */
+  /** `winner at ms`, or the errors if no address connects. */
   readonly outcome: string;
-  /** When each was begun, ms. */
+  /** Start time of each attempt, in ms. */
   readonly begun: readonly number[];
 }
 

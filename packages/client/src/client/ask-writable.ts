@@ -7,7 +7,7 @@ import type { Dial } from './dialing.ts';
 
 /** Timeout for the whole probe, in ms. */
 const ANSWER_MS_MAX = 1000;
-/** Longest answer of interest, characters. */
+/** Maximum response length to read, in characters. */
 const ANSWER_LENGTH_MAX = 100;
 
 /**

@@ -16,7 +16,7 @@ import type { Stat } from './public-records.ts';
 import { answering, ScriptedServer } from './scripted-server.test-kit.ts';
 import { WatchStream } from './watch-stream.ts';
 
-/** As JavaScript sees it: methods that take whatever they are given. */
+/** The client as untyped JavaScript sees it: every method accepts any arguments. */
 type Untyped = Readonly<Record<string, (...args: unknown[]) => unknown>>;
 
 const stat: Stat = {
@@ -197,7 +197,7 @@ test('an invalid argument is rejected by name, and nothing is sent', {
     assert.equal(error.message.slice(0, message.length + 7), `Cannot ${message}`);
   }
   assert.deepEqual(server.asked, []);
-  // What was registered would end the process with this.
+  // If an invalid listener had been registered, closing would crash the process.
   await client.close();
 });
 
@@ -321,7 +321,7 @@ const FIELDS = [
   'ttlMs',
 ];
 
-/** Names of the methods that take something, with the classes that they are inherited from. */
+/** Returns the names of an object's methods, including inherited ones. */
 function methodsOf(face: object): string[] {
   const names: string[] = [];
   for (let at = face; at !== Object.prototype; at = Object.getPrototypeOf(at) as object) {
@@ -365,7 +365,7 @@ test('a number is accepted as a version only if 32 bits can hold it', async () =
   );
 });
 
-/** Whatever is right is refused as CLOSING, so that nothing has to be answered. */
+/** A closed client rejects every valid call with CLOSING, so no server is needed. */
 function closedClient(): ZooKeeperClient {
   const client = open('127.0.0.1:1');
   client.abandon();

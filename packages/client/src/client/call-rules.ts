@@ -65,7 +65,7 @@ const MODE: FieldRules<options.CreateMode> = {
   container: optional(FLAG),
   ttlMs: optional(whole(1, TTL_MAX_MS)),
 };
-/** Options of `create` that `createIfNotExists` would drop, creating another kind of znode. */
+/** `createIfNotExists` rejects these options: ignoring them would create another kind of znode. */
 const NO_MODE = {
   sequential: unsupported(),
   container: unsupported(),
@@ -115,7 +115,7 @@ const CONNECT = record<options.ConnectOptions>({
   readOnly: optional(FLAG),
   renew: optional(FLAG),
   defaultAcl: optional(ACL),
-  // An empty string is what `secret && [identity]` gives without a secret.
+  // `secret && [identity]` evaluates to an empty string if the secret is empty.
   auth: converting((value) => (value === '' ? undefined : convert(IDENTITIES, value)), IDENTITIES),
   sasl: optional(
     record<options.SaslIdentity>({ username: converting(toText, TEXT), password: SECRET_TEXT }),
@@ -247,8 +247,8 @@ function unsupported(): Rule {
 }
 
 /**
- * Options that may also be a placeholder: null, what `condition && { … }` leaves, or another
- * primitive value for which `meansNothing` is true.
+ * Treats a placeholder as empty options: null, the `false` or `''` from `condition && { … }`, or
+ * another primitive value for which `meansNothing` is true.
  */
 function orNone(given: Rule, meansNothing: (value: unknown) => boolean): Rule {
   return converting((value) => {

@@ -177,7 +177,7 @@ test('addWatch returns a stream that removes its watch when iteration stops', as
   assert.deepEqual(server.asked, [OpCode.addWatch, OpCode.removeWatches]);
 });
 
-/** A watch that the server was asked for and has not answered; `late` holds what it was asked. */
+/** Starts an `addWatch` that the server leaves unanswered. `late` collects the requests. */
 async function askForWatch(
   server: ScriptedServer,
   client: ZooKeeperClient,
@@ -228,7 +228,7 @@ test('an aborted addWatch keeps the watch of other streams on that path', async 
   for (const { connection } of late) connection.notify(EventType.NODE_CREATED, '/a', 6);
   assert.equal((await event).value?.type, 'NodeCreated');
   await stays.close();
-  // The last one takes the watch off.
+  // The last request removes the watch.
   assert.deepEqual(server.asked, [OpCode.addWatch, OpCode.addWatch, OpCode.removeWatches]);
 });
 

@@ -75,7 +75,7 @@ test('connect times out on a server that accepts but never replies', async () =>
   const server = createServer(() => undefined).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
-  // A machine that stands still holds up both timers: the earlier one is still the first.
+  // Compare with a timer, not the clock: a stall delays both timers but preserves their order.
   let isLate = false;
   const timer = setTimeout(() => (isLate = true), 2000);
   await rejection(connect(`127.0.0.1:${port}`, { connectTimeoutMs: 100 }));

@@ -14,7 +14,7 @@ import { dialPlain } from './dialing.ts';
 
 const ADDRESSES = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];
 
-/** Every name has these addresses, always in this order. */
+/** Mocks DNS so that every name resolves to these addresses, in this order. */
 function resolveAll(t: TestContext, addresses: readonly string[]): void {
   const found = addresses.map((address) => ({ address, family: 4 }));
   const lookup = t.mock.method(dns, 'lookup', (...asked: unknown[]) => {
@@ -27,7 +27,7 @@ function resolveAll(t: TestContext, addresses: readonly string[]): void {
   });
 }
 
-/** The address that a dial has led to; null when it led to none. */
+/** Connects and returns the remote address, or null on failure. */
 function dialed(port: number, withinMs = 10_000): Promise<string | null> {
   return new Promise((resolve) => {
     dialPlain('all-members', port, withinMs, (socket) => {
@@ -50,7 +50,7 @@ test('every address of a host name is used, even if DNS returns a fixed order', 
   assert.deepEqual([...seen].sort(), ADDRESSES);
 });
 
-/** Accepts connections in a thread that stands still until the gate is opened. */
+/** A server in a worker thread that blocks, accepting nothing, until `gate` is set. */
 const SLOW_SERVER = `
 const { parentPort, workerData: { gate, host, port } } = require('node:worker_threads');
 const server = require('node:net').createServer((socket) => socket.on('error', () => {}));
@@ -59,7 +59,7 @@ server.listen({ host, port, backlog: 1 }, () => {
   setImmediate(() => Atomics.wait(gate, 0, 0));
 });`;
 
-/** A server whose queue is full until it is opened: the system drops who knocks meanwhile. */
+/** Starts a server whose accept queue is full until `open`, so the kernel drops new SYNs. */
 async function slowServer(
   t: TestContext,
   host: string,
@@ -78,7 +78,7 @@ async function slowServer(
     open();
     await worker.terminate();
   });
-  // A queue of one takes two.
+  // A backlog of 1 holds two connections.
   for (let count = 0; count < 2; count++) {
     const socket = connect({ host, port: listening });
     socket.on('error', () => {});

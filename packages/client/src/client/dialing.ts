@@ -59,8 +59,8 @@ export function dialTls(options: TlsOptions): Dial {
         servername: serverName ?? (isIP(host) === 0 ? host : ''),
         ...(!verifyHostname ? { checkServerIdentity: () => undefined } : {}),
       });
-      // Node asks for the server's whole chain, and never returns if trusted CAs have signed each
-      // other. OpenSSL has validated the chain by then; the host check needs only its first link.
+      // Node fetches the server's whole chain, and hangs if trusted CAs have signed each other.
+      // OpenSSL has already validated the chain, and the host check needs only the leaf.
       Object.assign(socket, { getPeerCertificate: socket.getPeerCertificate.bind(socket, false) });
       cancel = () => socket.destroy();
       socket.once('secureConnect', () => settle(socket, ''));

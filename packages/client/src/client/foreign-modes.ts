@@ -36,7 +36,7 @@ export function refusingForeignModes(given: Rule): Rule {
 }
 
 function optionsFor(field: string, value: unknown): readonly string[] {
-  // As a `type`, a number or "container" is more likely the application's.
+  // In `type`, a number or "container" is more likely application data than a create mode.
   if (field === 'type' && !/ephemeral|sequential/i.test(typeof value === 'string' ? value : '')) {
     return [];
   }

@@ -41,7 +41,7 @@ const LIST = {
   data: [utf8Encode('x'), null],
 };
 
-/** What was asked, as records. */
+/** The decoded requests that the server received. */
 type Seen = unknown[];
 
 function answer(seen: Seen, { op, xid, body, connection }: Asked): void {
@@ -109,7 +109,7 @@ test('each call adds the chroot to request paths and strips it from results', as
   assert.deepEqual(seen, [
     { path: '/app/a', data: utf8Encode('x'), acl, flags: 1 },
     { path: '/app/a', nodesMax: 0xffffffff },
-    // The root of a chroot cannot be removed through it.
+    // The chroot is not applied to "/", so a client cannot remove its own root.
     { path: '/', nodesMax: 100 },
     { path: '/app/a', version: 4 },
     { path: '/app/a', version: -1 },

@@ -19,7 +19,7 @@ import { ScriptedServer } from './scripted-server.test-kit.ts';
 
 const stat = { ...makeStat(), version: 3 };
 
-/** Answers every multi with these results, and keeps what was asked. */
+/** Starts a server that answers every multi with `results` and records the opcodes in `types`. */
 function answering(results: readonly WireResult[], types: number[] = []): Promise<ScriptedServer> {
   return ScriptedServer.listen(({ op, xid, body, connection }) => {
     for (const { type } of readMultiRequest(body, op) ?? []) types.push(type);

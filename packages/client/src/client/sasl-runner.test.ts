@@ -8,7 +8,7 @@ import type { SaslMechanism, SaslStepResult } from './client-options.ts';
 import { connect } from './connect.ts';
 import { type Asked, ScriptedServer, stateOf } from './scripted-server.test-kit.ts';
 
-/** Challenges the token 1, and accepts any other. */
+/** Replies to the token 1 with a challenge, and accepts any other token. */
 function challenging({ xid, body, connection }: Asked): void {
   const token = body.bytes()?.[0] === 1 ? Uint8Array.of(7) : null;
   connection.reply({ xid }, 0, ErrorCode.OK, (w) => w.bytes(token));

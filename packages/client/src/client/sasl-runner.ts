@@ -43,7 +43,7 @@ export class SaslRunner {
     return step;
   }
 
-  /** The login has succeeded or failed, or its connection is gone. */
+  /** Called when the login succeeds or fails, or its connection closes. */
   end(): void {
     const login = this.#login;
     if (login === null) return;

@@ -30,19 +30,19 @@ export interface Asked {
   readonly connection: ServerConnection;
 }
 
-/** Answers a request, or does not. */
+/** Handles a request. It may leave the request unanswered. */
 export type Script = (asked: Asked) => void;
 
 export class ScriptedServer {
   readonly connects: ConnectRequest[] = [];
-  /** Operations asked for, pings left out. */
+  /** Opcodes of the requests received, except pings. */
   readonly asked: number[] = [];
   readonly connections = new Set<ServerConnection>();
   script: Script;
-  /** Of the sessions granted; 0 refuses them. */
+  /** The session timeout to grant. 0 rejects the session. */
   timeoutMs = 5000;
   sessionLo = 77;
-  /** In read-only mode, also in answers to `isro`. */
+  /** Whether to report read-only mode, in handshakes and in replies to `isro`. */
   isReadOnly = false;
   readonly #server: Server;
 
@@ -69,7 +69,7 @@ export class ScriptedServer {
     return `127.0.0.1:${address.port}`;
   }
 
-  /** Cuts every connection; new ones are welcome. */
+  /** Drops all connections, but keeps accepting new ones. */
   cut(): void {
     for (const connection of this.connections) connection.cut();
   }
@@ -83,7 +83,7 @@ export class ScriptedServer {
 }
 
 export class ServerConnection {
-  /** Pieces in which bytes have arrived. */
+  /** Number of chunks received from the socket. */
   chunkCount = 0;
   readonly #server: ScriptedServer;
   readonly #socket: Socket;
@@ -94,7 +94,7 @@ export class ServerConnection {
     this.#socket = socket;
     const frames = new FrameReader(0xffffff, {
       onFrame: (buffer, start, end) => {
-        // Copied: a script may look at it later.
+        // Copy the frame, because a script may read it later.
         const copy = Uint8Array.from(buffer.subarray(start, end));
         this.#onFrame(new JuteReader().reset(copy, 0, copy.length));
         return true;
@@ -168,7 +168,7 @@ export class ServerConnection {
   }
 }
 
-/** Resolves at the next change to that state. */
+/** Resolves when the client next enters the given state. */
 export function stateOf(client: ZooKeeperClient, wanted: string): Promise<void> {
   return new Promise((resolve) => {
     const stop = client.onState((state) => {

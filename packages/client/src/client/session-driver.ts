@@ -81,7 +81,7 @@ export class SessionDriver {
     const { ready } = this.machine;
     if (ready.hangUp !== 0) this.#hangUp();
     if (ready.dial !== null) this.#dial(ready.dial);
-    // The writer is used again next turn while the socket may still hold these bytes.
+    // Copy the bytes: the writer is reused next turn, when the socket may still hold them.
     if (ready.bytes.position > 0) this.#socket?.write(ready.bytes.toBytes());
     if (ready.probe !== null) this.#ask(ready.probe);
     if (ready.saslStep !== null) this.#step(ready.saslStep);
@@ -165,7 +165,7 @@ export class SessionDriver {
   }
 }
 
-/** A mechanism may throw anything, also an error of another realm. */
+/** A mechanism may throw any value, including an Error from another realm. */
 function textOf(error: unknown): string {
   const { message } = Object(error) as { message?: unknown };
   return typeof message === 'string' ? message : typeof error === 'string' ? error : inspect(error);

@@ -116,7 +116,7 @@ export async function withItem<T>(
   const item = await claim(zk, path, options);
   return await whileHeld(zk, item, options.signal, async (signal) => {
     const result = await work(item.data, signal);
-    // Work that was told to stop may have returned before it was done.
+    // Aborted work may have returned without finishing.
     signal.throwIfAborted();
     await item.ack();
     return result;
@@ -160,7 +160,7 @@ async function prepare(zk: ZooKeeperClient, path: string, options: AclOptions): 
   for (const name of [ENTRIES, TAKEN]) await ensureParent(zk, childPath(path, name), options);
 }
 
-/** Null if another consumer was faster. */
+/** Reserves the item. Returns null if another consumer took it first. */
 async function markTaken(
   zk: ZooKeeperClient,
   path: string,
@@ -181,7 +181,7 @@ async function markTaken(
 function claimOf(zk: ZooKeeperClient, znode: OwnedZnode, item: Item, forget: () => void): Claim {
   const what = `the item "${item.path}"`;
   const hold = holdOf(zk, znode, what);
-  // After a purge of the queue the name may be another item's.
+  // If the queue was purged, a different item may now have the same name.
   const deletion = async (): Promise<readonly MultiOp[]> =>
     (await exists(zk, item)) ? [{ op: 'delete', path: item.path }] : [];
   const acknowledge = async (): Promise<void> => {

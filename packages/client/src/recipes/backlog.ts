@@ -33,7 +33,7 @@ const backlogsOf = perClient<Backlog>();
 export class Backlog {
   readonly #zk: ZooKeeperClient;
   readonly #path: string;
-  /** The first item is at the end. */
+  /** Sorted in reverse: the head of the queue is the last element. */
   #names: string[] = [];
   /** The name prefixes, one for each priority. */
   #prefixes: string[] = [];
@@ -61,7 +61,7 @@ export class Backlog {
     return this.#foreign;
   }
 
-  /** The first item that is not `skipped`. If there is none, the queue is watched. */
+  /** Returns the first item not in `skipped`. If there is none, sets a watch on the queue. */
   async first(watches: Watches, skipped: ReadonlySet<string>): Promise<Item | 'empty' | 'missing'> {
     const known = (await this.#catchUp()) ? await this.#firstKnown(skipped) : null;
     if (known !== null) return known;
@@ -79,7 +79,7 @@ export class Backlog {
     if (index >= 0) this.#names.splice(index, 1);
   }
 
-  /** Adds the items that are new. False if it is cheaper or necessary to list the queue. */
+  /** Adds new items to the cache. Returns false if listing the queue is cheaper or necessary. */
   async #catchUp(): Promise<boolean> {
     const known = this.#parent;
     if (known === null || this.#names.length === 0) return false;
@@ -108,7 +108,7 @@ export class Backlog {
     this.#names.splice(index < 0 ? this.#names.length : index, 0, name);
   }
 
-  /** Other consumers may have taken many, so each round trip checks twice as many names. */
+  /** Other consumers may have taken many items, so each round trip checks twice as many names. */
   async #firstKnown(skipped: ReadonlySet<string>): Promise<Item | null> {
     for (let width = 1; ; width = Math.min(2 * width, PROBES_MAX)) {
       const head = this.#names.slice(-(width + skipped.size)).toReversed();

@@ -34,7 +34,7 @@ export async function liftBarrier(
   const lift = async (): Promise<void> => {
     const stat = await fresh(zk, () => zk.exists(path));
     zxid ??= stat?.czxid;
-    // After a lost reply this may be the next barrier.
+    // On a retry after a lost reply, the znode may be a newer barrier, which must stay.
     if (stat !== null && stat.czxid === zxid)
       await zk.delete(path, { signal }).catch(nullIfMissing);
   };

@@ -44,8 +44,8 @@ const READS_IN_FLIGHT = 500;
 const MARKS_MAX = 10_000;
 
 /**
- * Yields the cache immediately and after each change. It changes only while the next view is
- * awaited. Finishes without an error when the client is closed.
+ * Yields a view of the cache immediately and after each change. The cache changes only while the
+ * caller awaits the next view. Finishes without an error when the client is closed.
  */
 export async function* watchCache(
   zk: ZooKeeperClient,
@@ -55,10 +55,10 @@ export async function* watchCache(
 ): AsyncGenerator<CacheView, void, void> {
   const { signal } = checkOptions('a watch', options);
   signal?.throwIfAborted();
-  // A client that is closed already is a mistake, and must not look like an empty stream.
+  // Passing a closed client is a mistake, so throw instead of returning an empty stream.
   if (zk.state === 'CLOSED') await zk.connected();
   const cache = new ZnodeCache(zk, path, depth);
-  // The consumer may never ask for the next view.
+  // Close the cache on abort, even if the consumer never requests another view.
   const closed = until(signal, cache.closed).catch(() => cache.close());
   try {
     for (let isFirst = true; ; isFirst = false) {
@@ -90,7 +90,7 @@ class ZnodeCache {
   #unlisted = new Set<string>();
   /** Events may have been missed, so everything is read again. */
   #isStale = true;
-  /** One recursive watch, in place of a data and a child watch on each znode. */
+  /** Whether one recursive watch replaces the data and child watches on each znode. */
   #isRecursive: boolean;
 
   constructor(zk: ZooKeeperClient, root: string, depth: Depth) {
@@ -128,7 +128,7 @@ class ZnodeCache {
     }
   }
 
-  /** Reads what is marked now. Later events wait for the next update, so they cannot starve it. */
+  /** Reads the marked paths. Later events wait for the next update, so that this one finishes. */
   async update(): Promise<readonly TreeChange[]> {
     let [reads, lists] = [this.#unread, this.#unlisted];
     [this.#unread, this.#unlisted] = [new Map(), new Set()];
@@ -148,8 +148,9 @@ class ZnodeCache {
   }
 
   /**
-   * False on a server before 3.9. There a connection has one watch per path, so any read with a
-   * watch would replace the recursive one (ZOOKEEPER-4466). Such a server refuses this check.
+   * Sets a recursive watch. Returns false on servers before 3.9, which reject the check below. They
+   * keep one watch per connection and path, so any read with a watch would replace the recursive
+   * watch (ZOOKEEPER-4466).
    */
   async #watchRecursively(): Promise<boolean> {
     const type = 'persistent-recursive';
@@ -167,7 +168,7 @@ class ZnodeCache {
     for (const batch of batchesOf(reads.keys())) {
       const results = await Promise.all(batch.map((path) => this.#request(path, this.#read)));
       for (const [index, path] of batch.entries()) {
-        // A znode below one that is missing or unreadable is found when that one is listed.
+        // A child of a missing or unreadable znode is found later, when its parent is listed.
         const isAttached = path === this.#root || this.data.has(parentOf(path));
         const found = isAttached ? (results[index] ?? null) : null;
         const change = this.#store(path, found);
@@ -179,7 +180,7 @@ class ZnodeCache {
     }
   }
 
-  /** Returns the new children. Each known child reports its own deletion. */
+  /** Returns the new children. Deletions are detected by the watch on each known child. */
   async #listAll(lists: ReadonlySet<string>): Promise<Reads> {
     const reads: Reads = new Map();
     for (const batch of batchesOf(lists)) {

@@ -27,7 +27,7 @@ interface Form {
   /** Describes the values that `fits` accepts, for error messages. */
   readonly range: string;
   fits(value: number): boolean;
-  /** NaN for data of another form. */
+  /** Returns NaN if the data is in another format. */
   read(bytes: Buffer): number;
   write(value: number): Uint8Array;
 }
@@ -155,7 +155,7 @@ class Counter {
     }
   }
 
-  /** Gives each addition its sum, and rejects those that do not fit. */
+  /** Records the running total for each addition, and rejects those that would go out of range. */
   #sum(start: number): number {
     const { fits, range } = FORMS[this.#form];
     let sum = start;

@@ -9,7 +9,7 @@ import { childPath } from './paths.ts';
 import { hasCode, nullIfMissing, steady } from './steady.ts';
 
 const REQUESTS_IN_FLIGHT = 500;
-/** Other clients may create children indefinitely. */
+/** Limits the retries, because other clients may keep creating children indefinitely. */
 const PASSES_MAX = 10;
 
 /**

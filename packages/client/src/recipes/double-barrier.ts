@@ -97,7 +97,7 @@ class DoubleBarrier {
     }
   }
 
-  /** Null if the znode is lost first. */
+  /** Waits for `count` workers. Returns null if this worker's znode is lost first. */
   #waitForAll(znode: OwnedZnode, count: number): Promise<Round | null> {
     const zk = this.#zk;
     // kazoo deletes `ready` as soon as its first worker is done.

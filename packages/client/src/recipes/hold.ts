@@ -108,7 +108,7 @@ export async function whileHeld<T>(
     hold.signal.throwIfAborted();
     result = await work(hold.signal, hold.token);
     hold.signal.throwIfAborted();
-    // Synchronous work keeps the timer from firing.
+    // Check again here, because synchronous work keeps the expiry timer from firing.
     if (zk.sessionLeftMs <= 0) throw new HoldLostError(`Lost "${hold.path}": ${SILENT}`);
   } catch (error) {
     await releaseUnlessAborted(zk, hold, signal).catch(ignore);
@@ -118,7 +118,7 @@ export async function whileHeld<T>(
   return result;
 }
 
-/** After an abort the release goes on in the background. */
+/** After an abort, the release continues in the background. */
 async function releaseUnlessAborted(
   zk: ZooKeeperClient,
   hold: Hold,

@@ -124,7 +124,7 @@ export function acquire(
   });
 }
 
-/** Joins the queue, and returns the znode once it has the lock. Otherwise no znode is left. */
+/** Queues for the lock. Returns the znode if the lock is acquired, and deletes it otherwise. */
 export async function contend(
   zk: ZooKeeperClient,
   prefix: string,

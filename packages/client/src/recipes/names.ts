@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 
-/** A dash before the number is a sign only after the separator that ends the name. */
+/** Matches a sequence suffix. A dash is a minus sign only if it follows a `-` or `_`. */
 const NUMBER = /((?:(?<=[-_])-)?\d{10})$/;
 const LOCK_NAME = /(?:lock-|latch-|__READ__|__WRIT__|__r?lock__)-?\d{10}$/;
 const READER_NAME = /(?:__READ__|__rlock__)-?\d{10}$/;
@@ -21,12 +21,12 @@ export function isContender(name: string, isEphemeral: boolean): boolean {
   return isEphemeral || LOCK_NAME.test(name);
 }
 
-/** The numbered names, the oldest first. Numbers wrap around to negative ones. */
+/** Returns the sequential names, oldest first, allowing for int32 wraparound. */
 export function inSequence(names: Iterable<string>): string[] {
   const numbered: [name: string, number: number][] = [];
   for (const name of names) {
     const digits = NUMBER.exec(name)?.[1];
-    // A longer number is a date or an id, which no server has appended.
+    // A number outside the int32 range is a date or an ID, not a sequence number.
     if (digits !== undefined && Number(digits) === (Number(digits) | 0)) {
       numbered.push([name, Number(digits)]);
     }

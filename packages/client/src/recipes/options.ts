@@ -64,7 +64,7 @@ export function checkChoice<const Word extends string>(
   return (given || words[0]) as Word;
 }
 
-/** A number of leases or workers. @throws BADARGUMENTS */
+/** Validates a number of leases or workers. @throws BADARGUMENTS */
 export function checkParticipants(recipe: string, name: string, given: number): number {
   return checked(recipe, null, PARTICIPANTS, given, name);
 }

@@ -16,13 +16,13 @@ import { ignore, whileSessionLasts } from './waiting.ts';
 import { Watches } from './watches.ts';
 import { type Created, createOnce, nullIfOver, type ZnodeSpec } from './znode-creation.ts';
 
-/** The present owner of each shared name. The server knows only the session. */
+/** The current owner of each shared name within a client. The server tracks only the session. */
 const ownersOf = perClient<OwnedZnode>();
 
 export const DELETED = 'its znode was deleted';
 export const REPLACED = 'a later call on the same client has replaced it';
 
-/** Called again for each attempt. */
+/** Returns the operations to apply with the delete. Called once per attempt. */
 type Ops = () => Promise<readonly MultiOp[]>;
 const noOps: Ops = () => Promise.resolve([]);
 
@@ -123,7 +123,7 @@ export class OwnedZnode {
     const zk = this.#zk;
     const ops = opsNow === noOps || this.#loss !== null ? [] : await opsNow();
     if (this.#isShared && this.#loss === null) {
-      // A delete cannot name a czxid, so this is as close as the protocol gets.
+      // A delete cannot be conditional on the czxid, so check the czxid just before deleting.
       const stat = await fresh(zk, () => zk.exists(path));
       if (stat?.czxid !== this.zxid) return false;
     }
@@ -159,7 +159,7 @@ export class OwnedZnode {
   }
 }
 
-/** Runs `work` and releases the znode unless the result is true. Errors of `work` come first. */
+/** Releases the znode unless `work` returns true. If both fail, throws the error from `work`. */
 export async function keepIf(znode: OwnedZnode, work: () => Promise<boolean>): Promise<boolean> {
   try {
     if (await work()) return true;

@@ -40,18 +40,18 @@ export async function ensurePath(
   await until(signal, ensure(zk, path, { signal, acl, container: options.container }));
 }
 
-/** As `ensurePath`, for a znode that will get children with that ACL. */
+/** Like `ensurePath`, for a znode whose children will have the given ACL. */
 export function ensureParent(
   zk: ZooKeeperClient,
   path: string,
   { signal, acl, container }: EnsurePathOptions,
 ): Promise<void> {
-  // Under a parent with an ACL such as "read only" nobody could create the child.
+  // A restrictive ACL, such as read-only, on the parent would prevent creating the child.
   const isUsable = acl?.some(({ perms }) => (perms & MANAGES_CHILDREN) === MANAGES_CHILDREN);
   return ensure(zk, path, { signal, container, acl: isUsable === true ? acl : undefined });
 }
 
-/** Runs `create`, and again after creating `parent` if that is missing. */
+/** Runs `create`. If `parent` is missing, creates it and retries. */
 export async function withParent<T>(
   zk: ZooKeeperClient,
   parent: string,
@@ -70,7 +70,7 @@ export async function withParent<T>(
 }
 
 async function ensure(zk: ZooKeeperClient, path: string, mode: EnsurePathOptions): Promise<void> {
-  // A chroot that vanished would break every other call of the client.
+  // Never make the chroot a container: its deletion would break all other calls of the client.
   const own = path === '/' ? { ...mode, container: false } : mode;
   const create = () => steady(zk, () => zk.create(path, null, own), mode.signal);
   try {

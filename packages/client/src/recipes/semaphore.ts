@@ -79,7 +79,7 @@ export async function acquireLease(
   });
 }
 
-/** The lease is created first, and counts once there are not too many. Null if it is lost. */
+/** Creates a lease, then waits until at most `leases` exist. Null if it or the lock is lost. */
 async function leaseOfCurator(
   { zk, path, leases, options }: Semaphore,
   lock: OwnedZnode,

@@ -12,7 +12,7 @@ const LOSSES_MAX = 10;
 
 /** SESSIONEXPIRED is temporary for a client that renews its session. */
 const TEMPORARY = ['CONNECTIONLOSS', 'SESSIONEXPIRED', 'SESSIONMOVED', 'THROTTLEDOP'] as const;
-/** These may last for hours, so only cleanup steps retry them. */
+/** These errors may persist for hours, so only cleanup steps retry after them. */
 const LASTING = ['NOTREADONLY', 'OPERATIONTIMEOUT', 'REQUESTTIMEOUT', 'SYSTEMERROR'] as const;
 
 export function hasCode(error: unknown, ...codes: readonly ZooKeeperErrorCode[]): boolean {
@@ -23,13 +23,13 @@ export function mayBeApplied(error: unknown): boolean {
   return isZooKeeperError(error) && error.outcome === 'unknown';
 }
 
-/** For `catch`: null for a missing znode. */
+/** A `catch` handler that converts NONODE to null. */
 export function nullIfMissing(error: unknown): null {
   if (hasCode(error, 'NONODE')) return null;
   throw error;
 }
 
-/** The attempts of one step. Each method resolves when the next attempt may begin, or throws. */
+/** Retry state of one step. Each method resolves when the next attempt may begin, or throws. */
 export class Retries {
   readonly #zk: ZooKeeperClient;
   readonly #signal: AbortSignal | undefined;
@@ -41,20 +41,20 @@ export class Retries {
     this.#signal = signal;
   }
 
-  /** For a step that may be repeated. */
+  /** Handles the failure of an idempotent step. */
   async after(error: unknown): Promise<void> {
     if (!hasCode(error, ...TEMPORARY)) throw error;
     if (mayBeApplied(error) && ++this.#losses >= LOSSES_MAX) throw error;
     await this.#wait(error);
   }
 
-  /** For a write that must not be applied twice. */
+  /** Handles the failure of a write that must not be applied twice. */
   async afterWrite(error: unknown): Promise<void> {
     if (mayBeApplied(error)) throw error;
     await this.after(error);
   }
 
-  /** For a step that must succeed as long as the client lives. */
+  /** Handles the failure of a cleanup step, which is retried as long as the client runs. */
   async afterCleanup(error: unknown): Promise<void> {
     if (!hasCode(error, ...TEMPORARY, ...LASTING)) throw error;
     await this.#wait(error);

@@ -24,7 +24,7 @@ async function waitUntil(signal: Signal, begin: (done: () => void) => () => void
   await waitFor(signal, start, () => undo());
 }
 
-/** Ends early if the client ends. */
+/** Sleeps for `ms`, or until the client stops. */
 export async function pause(zk: ZooKeeperClient, ms: number, signal?: AbortSignal): Promise<void> {
   if (isOver(zk.state)) return;
   await waitUntil(signal, (done) => {
@@ -39,7 +39,7 @@ export async function pause(zk: ZooKeeperClient, ms: number, signal?: AbortSigna
   });
 }
 
-/** The result of `work`, or the reason of the signal if that comes first. */
+/** Returns the result of `work`, or rejects with the abort reason if the signal fires first. */
 export function until<T>(signal: Signal, work: Promise<T>): Promise<T> {
   if (signal === undefined) return work;
   work.catch(ignore);
@@ -48,8 +48,8 @@ export function until<T>(signal: Signal, work: Promise<T>): Promise<T> {
 }
 
 /**
- * Rejects when the signal is aborted, whatever `work` is waiting for. `work` goes on: it must check
- * the signal and clean up after itself. If it still succeeds, its result goes to `undo`.
+ * Rejects when the signal is aborted, even if `work` is blocked. `work` keeps running, and must
+ * check the signal and clean up. If it still succeeds, its result is passed to `undo`.
  */
 export async function abortable<T>(
   zk: ZooKeeperClient,
@@ -86,8 +86,8 @@ function withinGrace(cleanup: Promise<unknown>): Promise<void> {
 }
 
 /**
- * The result of `work`, or undefined once no server has answered for a whole session timeout. By
- * then the servers end the session themselves, if they are running. `work` goes on.
+ * Returns the result of `work`, or undefined once no server has answered for a session timeout. By
+ * then, the servers expire the session if they are running. `work` is not canceled.
  */
 export async function whileSessionLasts<T>(
   zk: ZooKeeperClient,
@@ -119,7 +119,7 @@ export class Wakeup {
     this.#onWake();
   };
 
-  /** Also ends when the session does. */
+  /** Waits until `wake` is called or the session ends. */
   async wait(zk: ZooKeeperClient, signal: Signal): Promise<void> {
     if (!this.#isDue && !isOver(zk.state)) {
       await waitUntil(signal, (done) => {

@@ -15,7 +15,7 @@ const REMOVALS_IN_FLIGHT = 200;
 export class Watches {
   readonly #zk: ZooKeeperClient;
   readonly #onEvent: (event: WatchEvent) => void;
-  /** May still list a watch that has fired: its removal is then refused without a request. */
+  /** May include watches that have fired. Removing one fails locally, without a request. */
   readonly #paths: Readonly<Record<Kind, Set<string>>> = {
     data: new Set(),
     children: new Set(),
@@ -55,7 +55,7 @@ export class Watches {
     this.#onSet('persistent-recursive', path);
   }
 
-  /** No event is passed on after this. The watches are removed in the background. */
+  /** Stops delivering events. The watches are removed in the background. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -94,7 +94,7 @@ export class Watches {
     try {
       await insist(this.#zk, () => this.#zk.removeWatches(path, options));
     } catch (error) {
-      // The client has moved to a server before 3.9, which does not know that kind.
+      // The client may have moved to a server before 3.9, which rejects this watcher type.
       const isUnknown = kind === 'persistent-recursive' && !hasCode(error, 'NOWATCHER');
       if (isUnknown) await this.#remove('any', path);
     }
@@ -108,7 +108,7 @@ export interface LookOptions {
   readonly onEvent?: (event: WatchEvent) => void;
 }
 
-/** Calls `look` again after each event of the watches that it sets, until it finds something. */
+/** Calls `look` until its result is not undefined, retrying whenever one of its watches fires. */
 export async function lookUntil<T>(
   zk: ZooKeeperClient,
   look: (watches: Watches) => Promise<T | undefined>,

@@ -14,14 +14,14 @@ import { fresh, hasCode, insist, mayBeApplied, nullIfMissing, Retries } from './
 export interface ZnodeSpec extends EnsurePathOptions {
   readonly path: string;
   /**
-   * `unique`: the name contains a random id. `sequential`: so does this one, and the server appends
-   * a number. `shared`: other sessions may use the same name, before or after this one.
+   * `unique`: the name contains a random ID. `sequential`: like `unique`, and the server appends a
+   * number. `shared`: other sessions may use the same name, before or after this session.
    */
   readonly naming: 'unique' | 'sequential' | 'shared';
   readonly data?: Data | undefined;
-  /** Applied in the same transaction, and at most once. The failure of one is thrown. */
+  /** Operations to apply in the same transaction, at most once. If one fails, the call throws. */
   readonly ops?: readonly MultiOp[];
-  /** Take over a znode of this session that has the name already. */
+  /** Whether to take over an existing znode at `path` that this session owns. */
   readonly replaces?: boolean;
 }
 
@@ -39,11 +39,11 @@ export async function createOnce(zk: ZooKeeperClient, spec: ZnodeSpec): Promise<
   const { signal } = spec;
   let doubt: { readonly error: unknown; readonly sessionId: bigint } | null = null;
   for (const retries = new Retries(zk, signal); ; ) {
-    // A request that is queued could be sent in the next session, or after an abort.
+    // Wait for a connection: a queued request could be sent in the next session or after an abort.
     await zk.connected({ signal });
     signal?.throwIfAborted();
     const { sessionId, lastZxid } = zk;
-    // The znode that would prove the outcome of `ops` has gone with its session.
+    // The znode that would show whether `ops` were applied was deleted with the old session.
     if (doubt !== null && doubt.sessionId !== sessionId) throw doubt.error;
     try {
       return await send(zk, spec);
@@ -76,13 +76,13 @@ async function send(zk: ZooKeeperClient, spec: ZnodeSpec): Promise<Created> {
     const found = await insist(zk, () => own(zk, path)).catch(nullIfOver);
     return found ?? { path, zxid: 0n, sessionId: 0n };
   } catch (error) {
-    // The transaction is applied, so the call must not fail for an ACL that hides the znode.
+    // The transaction was applied, so do not fail just because the znode is unreadable.
     if (hasCode(error, 'NOAUTH')) return { path, zxid: lastZxid, sessionId };
     throw error;
   }
 }
 
-/** Null if this session does not have the znode. The sync comes after anything still in flight. */
+/** Returns this session's znode, or null. Syncs first, so that writes in flight are visible. */
 async function recover(
   zk: ZooKeeperClient,
   spec: ZnodeSpec,
@@ -103,7 +103,7 @@ async function recover(
     return await insist(zk, () => find().catch(nullIfMissing));
   } catch (error) {
     if (hasCode(error, 'NOAUTH') && hasCode(cause, 'NODEEXISTS')) throw cause;
-    // The caller has to learn that its operations may have been applied.
+    // With `ops`, throw the original error, which shows that they may have been applied.
     throw spec.ops === undefined ? error : cause;
   }
 }
@@ -116,7 +116,7 @@ async function numbered(zk: ZooKeeperClient, prefix: string): Promise<Created | 
   try {
     return await own(zk, path);
   } catch (error) {
-    // Its ACL hides it from its owner. It cannot be used, and must not block the others.
+    // A znode that its owner cannot read is unusable, and must not block other clients.
     if (hasCode(error, 'NOAUTH')) await zk.delete(path);
     throw error;
   }
@@ -128,7 +128,7 @@ async function own(zk: ZooKeeperClient, path: string): Promise<Created | null> {
   return stat?.ephemeralOwner === sessionId ? { path, zxid: stat.czxid, sessionId } : null;
 }
 
-/** For `catch`: null if the client has ended, and its ephemerals with it. */
+/** A `catch` handler that returns null if the session has ended, which removes its ephemerals. */
 export function nullIfOver(error: unknown): null {
   if (hasCode(error, 'SESSIONEXPIRED', 'CLOSING', 'AUTHFAILED')) return null;
   throw error;

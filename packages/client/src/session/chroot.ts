@@ -23,7 +23,7 @@ export class Chroot {
     return path === ROOT_PATH ? this.prefix : this.prefix + path;
   }
 
-  /** The root of a chroot cannot be deleted through it: the server refuses its own root. */
+  /** Leaves `/` unprefixed, so that the server rejects a delete of the client's own root. */
   toServerDeleted(path: string): string {
     return path === ROOT_PATH ? ROOT_PATH : this.toServer(path);
   }
@@ -35,7 +35,7 @@ export class Chroot {
       : this.toServer(path);
   }
 
-  /** A path outside the chroot (that of the configuration, say) comes back as it is. */
+  /** A path outside the chroot, such as that of the configuration, is returned unchanged. */
   toClient(serverPath: string): string {
     const { prefix } = this;
     if (prefix === '' || !serverPath.startsWith(prefix)) return serverPath;

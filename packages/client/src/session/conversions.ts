@@ -13,14 +13,14 @@ export function toNumber(value: unknown): unknown {
   return isNumeric && !Number.isNaN(Number(value)) ? Number(value) : value;
 }
 
-/** Versions wrap around: 2147483647 + 1 is -2147483648. None wraps to -1, which means "any". */
+/** Wraps as versions do: 2147483648 becomes -2147483648. Never wraps to -1, which means "any". */
 export function toInt(value: unknown): unknown {
   const number = toNumber(value);
   const wraps = Number.isInteger(number) && Number(number) >= 2 ** 31 && Number(number) < UINT_MAX;
   return wraps ? Number(number) | 0 : number;
 }
 
-/** A limit that is only compared with lengths: no length exceeds NaN. */
+/** Converts a length limit. NaN becomes Infinity, because no length compares greater than NaN. */
 export function toLimit(value: unknown): unknown {
   const number = toNumber(value);
   if (typeof number !== 'number') return value;

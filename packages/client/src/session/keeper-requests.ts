@@ -31,7 +31,7 @@ import type { Watcher } from './watcher.ts';
 /** The valid range for the maximum number of znodes in a removal. */
 export const NODES_MAX = whole(0, 2 ** 32 - 1);
 
-/** Answers with the path, whether or not the znode was there. */
+/** The reply is the path, whether or not the znode already existed. */
 export class CreateIfNotExistsRequest extends Request<string> {
   readonly data: Uint8Array | null;
   readonly acl: readonly Acl[];

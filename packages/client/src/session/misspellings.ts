@@ -5,7 +5,7 @@
  * and `batch` are not.
  */
 
-/** Names that other ZooKeeper clients and Node use, in the form that `fold` gives them. */
+/** Option names used by other ZooKeeper clients and by Node, normalized by `fold`. */
 const ALIASES: ReadonlyMap<string, string> = new Map([
   ['sequence', 'sequential'],
   ['watcher', 'watch'],
@@ -23,15 +23,15 @@ const ALIASES: ReadonlyMap<string, string> = new Map([
 /** Fields of a Stat and ordinary words, which happen to be close to an option. */
 const OTHER_WORDS = /^(?:[ac]version|contain(?:s|ed|ers|ment)|(?:version|signal|session)s|date)$/;
 const TTL_WITH_UNIT = /^ttl(?:in)?(?:ms|milli|sec|min|hour|day|s$)/;
-/** From this length on a name may be mistyped in its first letter, or in two letters. */
+/** Minimum name lengths at which a wrong first letter, or two edits, still count as a typo. */
 const FIRST_LETTER_LENGTH_MIN = 6;
 const TWO_EDITS_LENGTH_MIN = 9;
-/** A long name that starts correctly may be more misspelled, as `ephermal` is. */
+/** A long name with this many correct leading letters may have three edits, as in `ephermal`. */
 const SAME_START_LENGTH = 4;
 
 /**
- * Whether the field misspells the option. Many words are close to a short name, so there it is
- * only `possible`, and the caller has to look at the value.
+ * Returns whether the field misspells the option. Many words resemble a short option name, so a
+ * typo of a short name is only `possible`, and the caller must also check the value.
  */
 export function misspelling(field: string, option: string): 'certain' | 'possible' | 'no' {
   const [given, known] = [fold(field), fold(option)];
@@ -48,7 +48,7 @@ function isTypo(field: string, option: string): boolean {
   if (isCompound || OTHER_WORDS.test(field)) return false;
   if (known.length < FIRST_LETTER_LENGTH_MIN && given[0] !== known[0]) return false;
   if (known.length < TWO_EDITS_LENGTH_MIN) return isWithin(1, given, known);
-  // Too many words start as `container` does.
+  // `container` is excluded, because too many words share its prefix.
   const startsAlike = option !== 'container' && given.startsWith(known.slice(0, SAME_START_LENGTH));
   return isWithin(startsAlike ? 3 : 2, given, known);
 }

@@ -20,7 +20,7 @@ import {
 import * as requests from './requests.ts';
 import { OPTIONS, ScriptedPeer } from './scripted-peer.test-kit.ts';
 
-/** Whatever JavaScript hands in where a type was wanted. */
+/** Casts a value to the expected type, to simulate an untyped caller. */
 const wrong = <Wanted>(value: unknown): Wanted => value as Wanted;
 
 const deleteAt = (path: unknown): MultiRequest =>

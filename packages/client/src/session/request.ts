@@ -30,7 +30,7 @@ export abstract class Request<Reply = unknown> {
   /** The path including the chroot. Set at submission. */
   serverPath: string;
   phase: RequestPhase = 'new';
-  /** 1 to 2^31 - 1 once sent, or a special one. */
+  /** Once sent, 1 to 2^31 - 1 or a reserved xid. */
   xid = 0;
   /** One of `ErrorCode`, valid once done. */
   code: number = ErrorCode.OK;
@@ -91,7 +91,7 @@ export abstract class Request<Reply = unknown> {
     return ErrorCode.OK;
   }
 
-  /** The table its watcher goes to, given the reply's code, or `WATCH_KIND_NONE`. */
+  /** Returns the kind of watch to register for this reply code, or `WATCH_KIND_NONE`. */
   watchKind(_code: number): WatchKind | typeof WATCH_KIND_NONE {
     return WATCH_KIND_NONE;
   }

@@ -105,7 +105,7 @@ abstract class WatchableRequest<Reply> extends Request<Reply> {
   }
 }
 
-/** NONODE is an answer here, and arms the watch too. */
+/** NONODE is a normal result of `exists`, and also sets the watch. */
 export class ExistsRequest extends WatchableRequest<Stat> {
   constructor(path: string, watcher: Watcher | null = null) {
     super(OpCode.exists, path, watcher);
@@ -277,7 +277,7 @@ export class WhoAmIRequest extends Request<readonly ClientInfo[]> {
 
 /** Returns the committed configuration, which is the same under every chroot. */
 export class ReconfigRequest extends Request<DataReply> {
-  /** Null for no change of that kind; `members` that are not null replace everything. */
+  /** Each list is null if unused. A non-null `members` replaces the whole membership. */
   readonly joining: string | null;
   readonly leaving: string | null;
   readonly members: string | null;

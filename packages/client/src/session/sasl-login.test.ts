@@ -17,7 +17,7 @@ const CHALLENGE = 'realm="zk-sasl-md5",nonce="n/1+",charset=utf-8,algorithm=md5-
 
 const hex = (text: string | Buffer): string => createHash('md5').update(text).digest('hex');
 
-/** Section 2.1.2.1 of RFC 2831, once more and by other means. */
+/** An independent implementation of RFC 2831, section 2.1.2.1. */
 function responseOf(user: string, password: string, method: string): string {
   const charset = /^[\0-\xff]*$/.test(password) ? 'latin1' : 'utf8';
   const secret = Buffer.concat([

@@ -45,7 +45,7 @@ export const OPTIONS: SessionOptions = {
 export interface ServerFrame {
   readonly xid: number;
   readonly op: number;
-  /** The body alone. */
+  /** The request body, without the header. */
   readonly body: JuteReader;
 }
 
@@ -63,17 +63,17 @@ export class NamedWatcher implements Watcher {
 
 export class ScriptedPeer {
   readonly machine: SessionMachine;
-  /** Since the last `take`. */
+  /** The machine's outputs since the last `take`. */
   readonly log: string[] = [];
-  /** Frames behind the handshake on the present connection, oldest first, not yet answered. */
+  /** Unanswered frames after the handshake on the current connection, oldest first. */
   readonly frames: ServerFrame[] = [];
   nowMs = 0;
   #hasStalled = false;
-  /** The connection that is open on this side; 0 for none. */
+  /** The connection that the scripted server has open; 0 for none. */
   connection = 0;
-  /** The dial that awaits its fate; 0 for none. */
+  /** The pending connection attempt; 0 for none. */
   dialed = 0;
-  /** Every byte from the server arrives in pieces of this size. */
+  /** Data from the server is delivered in chunks of this size. */
   pieceBytes: number = Number.POSITIVE_INFINITY;
   #reader: FrameReader;
   #hasConnectRequest = false;
@@ -84,12 +84,12 @@ export class ScriptedPeer {
     this.drain();
   }
 
-  /** The lines since the last call. */
+  /** Removes and returns the lines logged since the last call. */
   take(): string[] {
     return this.log.splice(0);
   }
 
-  /** Takes the present dial and grants a session. */
+  /** Accepts the pending connection and grants a session. */
   establish(sessionLo = 5, timeoutMs = 3000): void {
     this.accept();
     this.grant(sessionLo, timeoutMs);
@@ -129,7 +129,7 @@ export class ScriptedPeer {
     );
   }
 
-  /** The answer to an expired session or a wrong password. */
+  /** Rejects the handshake, as for an expired session or a wrong password. */
   reject(): void {
     this.grant(0, 0);
   }
@@ -153,7 +153,7 @@ export class ScriptedPeer {
     this.#turn(() => this.machine.onProbe(probe, isWritable));
   }
 
-  /** Answers a SASL step; a string is the reason of its failure. */
+  /** Completes a SASL step. A string fails the step with that reason. */
   answerStep(result: SaslStepResult | string, connection = this.connection): void {
     this.#turn(() => {
       if (typeof result === 'string') this.machine.onSaslFailure(connection, result);
@@ -165,7 +165,7 @@ export class ScriptedPeer {
     this.#turn(() => this.machine.close());
   }
 
-  /** Answers the oldest open frame. */
+  /** Replies to the oldest unanswered frame. */
   answer(
     zxid: number,
     code: number = ErrorCode.OK,
@@ -187,7 +187,7 @@ export class ScriptedPeer {
     this.reply(Xid.NOTIFICATION, zxid, 0, (w) => writeWatcherEvent(w, { type, state: 3, path }));
   }
 
-  /** One frame from the server. */
+  /** Delivers one frame from the server. */
   send(body: (w: JuteWriter) => void): void {
     const w = new JuteWriter();
     w.int(0);
@@ -199,20 +199,20 @@ export class ScriptedPeer {
   sendRaw(bytes: Uint8Array): void {
     for (let start = 0; start < bytes.length; start += this.pieceBytes) {
       const end = Math.min(start + this.pieceBytes, bytes.length);
-      // A buffer of its own that is overwritten afterwards, as a socket's may be.
+      // Use a copy and overwrite it afterwards, because a socket may reuse its buffer.
       const chunk = bytes.slice(start, end);
       this.#turn(() => this.machine.onBytes(this.connection, chunk, 0, chunk.length));
       chunk.fill(0xee);
     }
   }
 
-  /** The program stands still for so long; what the server says next has come meanwhile. */
+  /** Simulates a stall of the client, during which the server's next message arrives. */
   stall(durationMs: number): void {
     this.nowMs += durationMs;
     this.#hasStalled = true;
   }
 
-  /** Lets time pass, turn by turn, stopping at every deadline on the way. */
+  /** Advances the clock, running a turn at each deadline. */
   pass(durationMs: number): void {
     const endMs = this.nowMs + durationMs;
     while (this.machine.deadlineMs <= endMs) {
@@ -287,7 +287,7 @@ function lineOf(happening: Happening): string {
   switch (happening.kind) {
     case 'reply': {
       const { op, path, code, zxid } = happening.request;
-      // A test may have made it of anything, also of what has no text.
+      // A test may pass any value as the path, even one that cannot be converted to a string.
       const place = typeof path === 'string' ? path : typeof path;
       return `reply ${opName(op)} ${place} ${errorName(code)} zxid=${zxid}`;
     }

@@ -19,7 +19,7 @@ interface Outcome {
   readonly moved: number;
 }
 
-/** Clients that are spread over the servers of one list get another. */
+/** Spreads clients over the servers in `before`, then replaces their list with `after`. */
 function replaced(before: string, after: string): Outcome {
   const counts = new Map<string, number>();
   let moved = 0;

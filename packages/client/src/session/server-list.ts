@@ -25,7 +25,7 @@ import { WritableSearch } from './writable-search.ts';
 const LOSS_PAUSE_MAX_MS = 20;
 /** Longest pause after the first failed pass, ms. */
 const PASS_PAUSE_MIN_MS = 50;
-/** Longest pause ever, ms. */
+/** Upper limit for all pauses, in ms. */
 const PASS_PAUSE_MAX_MS = 1000;
 
 export class ServerList {
@@ -91,12 +91,12 @@ export class ServerList {
     return this.#preferred !== null;
   }
 
-  /** The pause before the next dial, ms, after an established connection broke. */
+  /** Returns the pause in ms before reconnecting after an established connection was lost. */
   onLost(): number {
     return this.#prng.below(LOSS_PAUSE_MAX_MS + 1);
   }
 
-  /** The pause before the next dial, ms, after an attempt that established nothing. */
+  /** Returns the pause in ms before reconnecting after a failed attempt. */
   onFailed(): number {
     this.#failures++;
     if (!this.passOver) return 0;

@@ -6,7 +6,7 @@
  */
 
 export class SessionLease {
-  /** When the newest frame was sent that is known to have arrived. */
+  /** Send time of the newest frame that the server is known to have received. */
   #heardMs = Number.NEGATIVE_INFINITY;
   #sentCount = 0;
   #answeredCount = 0;

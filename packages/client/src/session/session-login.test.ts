@@ -29,7 +29,7 @@ const token =
 
 const CHALLENGE = token('realm="zk-sasl-md5",nonce="n",charset=utf-8,algorithm=md5-sess');
 
-/** What a server says that knows the password; the client's response is asserted to be right. */
+/** Asserts that the client's response is correct, and returns the server's proof. */
 function proofFor(response: Uint8Array | null): string {
   const values = parseDirectives(response ?? new Uint8Array(0))?.values;
   const given = {

@@ -35,8 +35,8 @@ import { SessionWatches } from './session-watches.ts';
 import { type LoginAction, SteppedLogin } from './stepped-login.ts';
 
 /**
- * `preparing` waits for the first token of the owner's SASL mechanism. It precedes the handshake,
- * which would extend the session: a client without credentials must not keep its ephemerals alive.
+ * `preparing` waits for the first token from the application's SASL mechanism. It precedes the
+ * handshake, which extends the session: a client without credentials must not keep its ephemerals.
  */
 type Phase =
   'waiting' | 'dialing' | 'preparing' | 'handshaking' | 'authenticating' | 'established' | 'over';
@@ -59,14 +59,14 @@ export class SessionMachine {
   readonly #lease = new SessionLease();
   readonly #renews: boolean;
   readonly #hasSaslMechanism: boolean;
-  /** The login in progress with the owner's mechanism; null for none. */
+  /** The login in progress with the application's SASL mechanism; null for none. */
   #login: SteppedLogin | null = null;
   #wasEverEstablished = false;
   #phase: Phase = 'waiting';
   /** Number of the current attempt or connection. Each has a new one, to detect stale events. */
   #connection = 0;
   #nowMs: number;
-  /** End of the pause, start of the dial, of the handshake or of the login, by phase. */
+  /** In `waiting`, when the pause ends. Otherwise when the dial, handshake or login started. */
   #phaseMs: number;
   #lastHeardMs: number;
   #isReadOnly = false;
@@ -139,7 +139,7 @@ export class SessionMachine {
     return this.#phase === 'established' && this.#movingFor === '';
   }
 
-  /** Whether the owner's SASL exchange is still needed. */
+  /** Whether the application's SASL exchange is still needed. */
   get isLoggingIn(): boolean {
     return this.#login !== null;
   }
@@ -253,7 +253,7 @@ export class SessionMachine {
 
   /** Stops immediately and lets the session time out. */
   abandon(): void {
-    // An owner whose own timeout came first needs the reason too.
+    // Record the cause, in case the caller's own timeout fired before the step's.
     if (this.#login?.awaitsStep) this.lastFailure = STEP_TIMEOUT;
     if (this.#phase !== 'over')
       this.#finish('CLOSED', ErrorCode.CLOSING, 'abandoned by the client');
@@ -303,12 +303,12 @@ export class SessionMachine {
 
   #hangUp(): void {
     if (this.#phase === 'waiting' || this.#phase === 'over') return;
-    // An attempt that the owner has not started yet does not need to be closed.
+    // An attempt that the driver has not started yet does not need to be closed.
     if (this.ready.dial?.connection === this.#connection) this.ready.dial = null;
     else this.ready.hangUp = this.#connection;
   }
 
-  /** The connection or attempt is gone: what was sent has an unknown outcome now. */
+  /** Handles a lost connection or failed attempt. Requests in flight have an unknown outcome. */
   #lose(reason: string): void {
     const wasEstablished = this.#phase === 'established';
     this.#onGone(reason);
@@ -326,7 +326,7 @@ export class SessionMachine {
     else if (this.servers.passOver) this.#onPassOver(reason);
   }
 
-  /** The phase is `waiting`, and the pause ends immediately. */
+  /** Resets the connection state and enters the `waiting` phase with no pause. */
   #onGone(reason: string): void {
     this.lastFailure = reason;
     this.ready.bytes.reset();

@@ -13,7 +13,7 @@ const PAUSE_MS = 1000;
 
 const CHANGED = 'state CONNECTING: the list of servers has changed';
 
-/** On server "a" alone, with a watch. */
+/** Returns a session with one watch, whose server list contains only "a". */
 function onA(): ScriptedPeer {
   const peer = new ScriptedPeer();
   peer.establish();

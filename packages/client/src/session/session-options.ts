@@ -52,7 +52,7 @@ export interface SessionOptions {
   readonly credentials: SessionCredentials | null;
   /** The SASL login for every connection, or null for none. */
   readonly sasl: SaslLogin | null;
-  /** The owner runs a SASL mechanism, through `ready.saslStep`. Excludes `sasl`. */
+  /** Whether the driver runs a SASL mechanism through `ready.saslStep`. Not allowed with `sasl`. */
   readonly hasSaslMechanism?: boolean;
   /** Longest request, bytes: a server closes the connection on a longer one. */
   readonly requestBytesMax: number;

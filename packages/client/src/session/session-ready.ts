@@ -43,7 +43,7 @@ export interface Auth {
 }
 
 export interface SessionDial {
-  /** The number under which the owner reports this connection's events. Starts at 1. */
+  /** The ID with which the driver reports this connection's events. Starts at 1. */
   readonly connection: number;
   readonly host: string;
   readonly port: number;
@@ -51,15 +51,15 @@ export interface SessionDial {
 
 /** A server to probe, with the four-letter word `isro`, for whether it accepts writes. */
 export interface SessionProbe {
-  /** The number under which the owner reports the result. Starts at 1. */
+  /** The ID with which the driver reports the result. Starts at 1. */
   readonly probe: number;
   readonly host: string;
   readonly port: number;
 }
 
-/** A step that the owner's SASL mechanism is to compute. */
+/** A step for the application's SASL mechanism to compute. */
 export interface SaslStep {
-  /** The owner reports the result under this number. A new number begins a new exchange. */
+  /** The ID with which the driver reports the result. A new ID starts a new exchange. */
   readonly connection: number;
   readonly host: string;
   readonly port: number;

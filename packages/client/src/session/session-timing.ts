@@ -6,7 +6,7 @@
 
 /** Maximum idle time before a ping, in ms, regardless of the session timeout. */
 const PING_MAX_MS = 10000;
-/** Safety margin by which a ping is sent before T/3, in ms. */
+/** Safety margin in ms by which a ping precedes one third of the session timeout. */
 const PING_GUARD_MS = 1000;
 
 /** How long one server may take to accept the connection, and again to grant the session, ms. */
@@ -14,7 +14,7 @@ export function connectTimeoutMs(sessionTimeoutMs: number, serverCount: number):
   return Math.max(1, Math.floor(sessionTimeoutMs / serverCount));
 }
 
-/** How long an established connection may be silent, ms; the rest of T is for finding another. */
+/** How long a connection may be silent, in ms. The rest of the timeout is left for reconnecting. */
 export function readTimeoutMs(sessionTimeoutMs: number): number {
   return Math.max(1, Math.floor((sessionTimeoutMs * 2) / 3));
 }

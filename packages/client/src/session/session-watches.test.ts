@@ -56,7 +56,7 @@ function watching(options: Partial<SessionOptions> = {}): ScriptedPeer {
 
 const { NODE_CREATED, NODE_DELETED, NODE_DATA_CHANGED, NODE_CHILDREN_CHANGED } = EventType;
 
-/** Two events of the same kind at a path: who hears the first, who the second. */
+/** Event type, path, and the watchers notified by the first and by the second such event. */
 const EVENTS: readonly [number, string, string, string][] = [
   [NODE_DATA_CHANGED, '/d', 'data', ''],
   [NODE_DELETED, '/d', 'data', ''],
@@ -212,7 +212,7 @@ test('SessionWatches splits watches that do not fit in one request', () => {
   for (const size of sizes) assert.ok(size < 140_000);
   const asked = peer.frames.slice(0, 3).flatMap(({ body }) => readSetWatches(body).dataWatches);
   assert.deepEqual(asked, paths);
-  // Changes that the later ones would have told of are not seen yet.
+  // lastZxid must not advance before the last setWatches reply, or events could be missed.
   peer.answer(50);
   peer.answer(50);
   assert.equal(peer.machine.session.lastZxid, 4);

@@ -22,7 +22,7 @@ import { RemoveWatchesRequest } from './watch-requests.ts';
 import type { Watcher } from './watcher.ts';
 
 export class SessionWatches {
-  /** By path on the server. */
+  /** Keyed by server path, including the chroot. */
   readonly registry = new WatchRegistry();
   readonly chroot: Chroot;
   readonly #ready: SessionReady;
@@ -49,12 +49,12 @@ export class SessionWatches {
       if (kind === WATCH_KIND_NONE) return;
       this.registry.add(kind, request.serverPath, request.watcher);
     } else if (request instanceof RemoveWatchesRequest) {
-      // NOWATCHER: the server has lost it already, so nothing is left to keep here either.
+      // NOWATCHER means that the server no longer has the watch, so remove it locally too.
       if (code === ErrorCode.OK || code === ErrorCode.NOWATCHER) this.#remove(request);
     }
   }
 
-  /** The request will never be answered. */
+  /** Handles a request that will never get a reply. */
   onFailure(request: Request): void {
     if (request instanceof RemoveWatchesRequest && request.local) this.#remove(request);
   }

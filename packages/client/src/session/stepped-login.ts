@@ -21,14 +21,14 @@ export type LoginAction =
   | { readonly kind: 'fault'; readonly reason: string };
 
 export class SteppedLogin {
-  /** The owner has been asked for a step and has not answered. */
+  /** Whether a step was requested from the mechanism and its result is pending. */
   awaitsStep = true;
   /** The first token, which waits for the handshake; null before the first step has ended. */
   firstRequest: Request | null = null;
   #hasChallenge = false;
   #isComplete = false;
 
-  /** `result` comes from foreign code, so its shape is checked. */
+  /** `result` comes from application code, so its shape is checked. */
   onStep(result: SaslStepResult): LoginAction {
     this.awaitsStep = false;
     const { token, isComplete } = fieldsOf<SaslStepResult>(result);

@@ -76,7 +76,7 @@ export function converting(conversion: (value: unknown) => unknown, given: Rule)
   });
 }
 
-/** The value in the form that the rule expects, where it has one. It is not validated yet. */
+/** Applies the rule's conversion, if it has one. Does not validate the result. */
 export function convert<Value>(given: Rule, value: Value): Value {
   return given.convert === undefined ? value : (given.convert(value) as Value);
 }
@@ -171,7 +171,7 @@ function intendedField(
     // A rule without a conversion is for a field that is required or not supported.
     if (isDefault || ofField.convert === undefined) continue;
     if (ofField(value, field) === '') return field;
-    // A value that the option would refuse is a second mistake, unless it means "none".
+    // Report a definite misspelling even if its value is invalid, unless the value means "none".
     if (verdict === 'certain' && value !== 0 && value !== -1 && value !== '') return field;
   }
   return null;

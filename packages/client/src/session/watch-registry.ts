@@ -55,7 +55,7 @@ export class WatchRegistry {
     return found.size === 0 ? NO_WATCHERS : [...found];
   }
 
-  /** Whether such a watch is held, by that watcher or, for null, by anybody. */
+  /** Whether `watcher`, or any watcher if it is null, has a watch of this type on the path. */
   has(watcherType: number, path: string, watcher: Watcher | null): boolean {
     return kindsOf(watcherType).some((kind) => {
       const watchers = this.#table(kind).get(path);
@@ -63,7 +63,7 @@ export class WatchRegistry {
     });
   }
 
-  /** Whether anybody but that watcher holds such a watch. */
+  /** Whether a watcher other than `watcher` has a watch of this type on the path. */
   hasOthers(watcherType: number, path: string, watcher: Watcher): boolean {
     return kindsOf(watcherType).some((kind) => {
       const watchers = this.#table(kind).get(path);
@@ -71,7 +71,7 @@ export class WatchRegistry {
     });
   }
 
-  /** Drops such watches of that watcher, or of all for null; returns who held them, by kind. */
+  /** Removes the matching watches of `watcher`, or all if null. Returns their watchers by kind. */
   remove(watcherType: number, path: string, watcher: Watcher | null): Map<WatchKind, Watcher[]> {
     const removed = new Map<WatchKind, Watcher[]>();
     for (const kind of kindsOf(watcherType)) {
@@ -124,7 +124,7 @@ export class WatchRegistry {
     if (watchers !== undefined) for (const watcher of watchers) found.add(watcher);
   }
 
-  /** Recursive watches at the path itself and at each ancestor, component by component. */
+  /** Collects the recursive watchers of the path and of each of its ancestors. */
   #collectAbove(path: string, found: Set<Watcher>): void {
     let end = path.length;
     while (end > 0) {

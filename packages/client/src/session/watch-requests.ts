@@ -58,7 +58,7 @@ export class RemoveWatchesRequest extends Request<null> {
   }
 }
 
-/** Whether the server holds such a watch of this connection: OK, or NOWATCHER. */
+/** Checks whether the server has the watch for this connection. The result is OK or NOWATCHER. */
 export class CheckWatchesRequest extends Request<null> {
   /** One of `WatcherType`. */
   readonly watcherType: number;

@@ -20,7 +20,7 @@ export const SIMD_BYTES_MAX = 1 << 16;
 export interface SimdAdler32 {
   /** The caller copies the input here before calling `sum`. */
   readonly memory: Uint8Array;
-  /** The sums `a` and `b` continued over memory[start, end), as an int32. */
+  /** Updates the sums `a` and `b` with memory[start, end), and returns them packed in an int32. */
   readonly sum: (start: number, end: number, a: number, b: number) => number;
 }
 
@@ -44,7 +44,7 @@ export function simdModuleBytes(decode: (text: string) => string): Uint8Array {
 
 /** Returns null if the runtime cannot run the module. */
 export function findSimdAdler32(): SimdAdler32 | null {
-  // oxlint-disable-next-line no-restricted-globals -- only to look for a faster equal
+  // oxlint-disable-next-line no-restricted-globals -- only to detect a faster implementation
   const { WebAssembly: runtime, atob: decode } = globalThis as Runtime;
   if (runtime === undefined || decode === undefined) return null;
   try {

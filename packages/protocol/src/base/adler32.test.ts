@@ -21,7 +21,7 @@ const VECTORS: readonly (readonly [string, string, number])[] = [
   ['a sentence of 43 bytes', 'The quick brown fox jumps over the lazy dog', 0x5bdc0fda],
 ];
 
-/** The definition, one byte and two divisions at a time. */
+/** Reference implementation that follows the definition, with two divisions per byte. */
 function adler32Defined(bytes: Uint8Array, start: number, end: number, seed: number): number {
   let a = seed & 0xffff;
   let b = seed >>> 16;

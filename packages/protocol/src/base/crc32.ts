@@ -101,7 +101,7 @@ function makeTables(): Int32Array {
  * modules, so it looks zlib up at run time. Both implementations must agree on a test input.
  */
 function findNative(): NativeCrc32 | null {
-  // oxlint-disable-next-line no-restricted-globals -- only to look for a faster equal of the above
+  // oxlint-disable-next-line no-restricted-globals -- only to detect a faster implementation
   const scope = globalThis as {
     process?: { getBuiltinModule?: (id: string) => { crc32?: NativeCrc32 } | undefined };
   };

@@ -125,7 +125,7 @@ export function errorMessage(code: number): string {
   return entryByCode.get(code)?.message ?? `Unknown error ${code}`;
 }
 
-/** The outcome that a code implies. An unassigned code implies nothing. */
+/** Returns the outcome that a code implies, or `unknown` for an unassigned code. */
 export function errorOutcome(code: number): Outcome {
   return entryByCode.get(code)?.outcome ?? 'unknown';
 }

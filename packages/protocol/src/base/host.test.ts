@@ -16,7 +16,7 @@ import {
 } from './host.ts';
 
 describe('canonicalHost', () => {
-  // The spellings of RFC 5952, chapters 4 and 5, and what people type beside them.
+  // The spellings from RFC 5952, sections 4 and 5, and other common ones.
   const rows: readonly (readonly [wanted: string, ...given: string[]])[] = [
     ['zk1.example', 'ZK1.Example', 'zk1.example.', 'Zk1.EXAMPLE.'],
     ['10.1.2.3', '10.1.2.3', '::ffff:10.1.2.3', '::FFFF:a01:203', '[0:0:0:0:0:ffff:10.1.2.3]'],

@@ -48,8 +48,8 @@ export function int64Decimal(hi: number, lo: number): string {
 }
 
 /**
- * A long that holds a time, a ttl or another count: exact from -2^53 + 1 to 2^53 - 1, saturating
- * beyond. Unlike a zxid, negative values keep their meaning.
+ * Converts a long that holds a time, a TTL or a count. The result is exact for safe integers and
+ * saturates beyond them. Unlike for zxids, negative values are preserved.
  */
 export function int64ToNumber(hi: number, lo: number): number {
   const value = hi * 0x100000000 + (lo >>> 0);

@@ -10,12 +10,12 @@
  */
 export const JUTE_MAXBUFFER_DEFAULT = 0xfffff;
 
-/** Smallest value of the extra size below; a decoder never works with less slack than this. */
+/** Minimum of `zookeeper.jute.maxbuffer.extrasize`. A decoder always allows this much slack. */
 export const JUTE_MAXBUFFER_EXTRA_MIN = 1024;
 
 /**
- * Default of `zookeeper.jute.maxbuffer.extrasize`, bytes: slack for headers that a server adds to
- * what a client sent, so that a request that was accepted can be proposed and logged.
+ * Default of `zookeeper.jute.maxbuffer.extrasize`, in bytes. It leaves room for the headers that a
+ * server adds to a request, so that every accepted request can be proposed and logged.
  */
 export const JUTE_MAXBUFFER_EXTRA_DEFAULT = JUTE_MAXBUFFER_DEFAULT;
 

@@ -19,7 +19,7 @@ const GOOD = [
   '/\uffef',
 ];
 
-/** Path, and what the reason must say. */
+/** Invalid paths and their expected error messages. */
 const BAD: readonly (readonly [string, string])[] = [
   ['', 'path is empty'],
   ['a', 'path does not start with "/"'],

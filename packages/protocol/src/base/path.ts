@@ -13,7 +13,7 @@ const SLASH = 0x2f;
 const DOT = 0x2e;
 
 /**
- * Null when the path obeys the full rule, else the reason why not.
+ * Returns null if the path passes all checks, and otherwise the reason why it is invalid.
  * @example validatePath('/a//b') // 'empty name at 3'
  */
 export function validatePath(path: string): string | null {

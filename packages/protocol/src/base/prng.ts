@@ -41,7 +41,7 @@ export class Prng {
   /** 0 to n - 1, each equally likely; n from 1 to 2^32. */
   below(n: number): number {
     assert(Number.isInteger(n) && n >= 1 && n <= UINT32_SPAN, `Invalid random bound ${n}`);
-    // The last incomplete span of n would favour small results: draw again instead.
+    // Reject values in the last, incomplete span of n, which would bias the result downwards.
     const fairEnd = UINT32_SPAN - (UINT32_SPAN % n);
     let drawn = this.uint32();
     while (drawn >= fairEnd) drawn = this.uint32();
@@ -58,7 +58,7 @@ export class Prng {
     return items[this.below(items.length)] as T;
   }
 
-  /** In place; every order equally likely. */
+  /** Shuffles in place. Every order is equally likely. */
   shuffle<T>(items: T[]): void {
     for (let last = items.length - 1; last > 0; last--) {
       const chosen = this.below(last + 1);

@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { bytesToHex } from './bytes.ts';
 import { utf8Decode, utf8DecodePortable, utf8Encode, utf8Length, utf8Write } from './text.ts';
 
-/** The byte order mark is a character like others: Java keeps it. */
+/** Keep the byte order mark as an ordinary character, as Java does. */
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const encoder = new TextEncoder();
 
@@ -49,7 +49,7 @@ test('utf8Decode and the portable decoder agree with the standard one on well-fo
   );
 });
 
-/** To Java the three bytes of a surrogate, or the first two of them, are one faulty sequence. */
+/** Java treats the three bytes of a surrogate, or the first two, as one invalid sequence. */
 function withoutSurrogates(bytes: Uint8Array): Uint8Array {
   const left: number[] = [];
   for (let at = 0; at < bytes.length; at++) {

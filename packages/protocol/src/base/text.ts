@@ -115,7 +115,7 @@ export function utf8DecodePortable(bytes: Uint8Array, start: number, end: number
   return text;
 }
 
-/** Bytes that must follow a lead byte; 0 for a byte that cannot lead. */
+/** Returns the number of continuation bytes after a lead byte, or 0 for an invalid lead byte. */
 function sequenceTail(lead: number): number {
   if (lead < 0xc2 || lead > 0xf4) return 0;
   if (lead < 0xe0) return 1;
@@ -176,7 +176,7 @@ function isLowSurrogate(unit: number): boolean {
 
 /** Returns Node's native functions if they exist and accept a plain Uint8Array. */
 function findNative(): NativeText | null {
-  // oxlint-disable-next-line no-restricted-globals -- only to look for faster equals of the above
+  // oxlint-disable-next-line no-restricted-globals -- only to detect a faster implementation
   const scope = globalThis as { Buffer?: { prototype?: Partial<NativeText> } };
   const found = scope.Buffer?.prototype;
   const { latin1Slice, utf8Slice, utf8Write: write } = found ?? {};

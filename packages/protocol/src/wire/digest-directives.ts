@@ -19,7 +19,7 @@ const BLANKS = ' \t\r\n';
 
 export interface Directives {
   readonly values: ReadonlyMap<string, string>;
-  /** The client announces UTF-8; without that the bytes are ISO 8859-1. */
+  /** Whether the client declared UTF-8. Otherwise the bytes are ISO 8859-1. */
   readonly isUtf8: boolean;
 }
 

@@ -21,13 +21,13 @@ export interface DigestValues {
   readonly realm: string;
   readonly nonce: string;
   readonly cnonce: string;
-  /** As the client wrote it, eight hex digits. */
+  /** Eight hex digits, exactly as the client sent them. */
   readonly nonceCount: string;
   readonly qop: string;
   readonly digestUri: string;
   /** Null when the client does not name one. */
   readonly authzid: string | null;
-  /** False: everything is ISO 8859-1. */
+  /** If false, all text is encoded as ISO 8859-1. */
   readonly isUtf8: boolean;
 }
 

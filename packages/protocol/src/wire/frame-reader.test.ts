@@ -10,11 +10,11 @@ import { bytesToHex } from '../base/bytes.ts';
 import { type FrameFault, FrameReader, type FrameSink } from './frame-reader.ts';
 import { JuteWriter } from './jute-writer.ts';
 
-/** Keeps every range it was given, and looks at the bytes only in the end. */
+/** Stores each delivered range without copying it, and reads the bytes only at the end. */
 class KeepingSink implements FrameSink {
   readonly ranges: [Uint8Array, number, number][] = [];
   fault: readonly [FrameFault, number] | null = null;
-  /** Frames after which it pauses: every n-th, 0 for never. */
+  /** Pause after every nth frame; 0 for never. */
   pauseEvery = 0;
 
   onFrame(buffer: Uint8Array, start: number, end: number): boolean {
@@ -38,7 +38,7 @@ function framed(payloads: readonly Uint8Array[]): Uint8Array {
   return w.toBytes();
 }
 
-/** Hands out pieces of [0, bytes.length) as separate chunks with some memory around them. */
+/** Splits `bytes` into separate chunks, each with one byte of padding on both sides. */
 function* pieces(bytes: Uint8Array, sizes: readonly number[]): Generator<[Uint8Array, number]> {
   let position = 0;
   for (let round = 0; position < bytes.length; round++) {
@@ -97,7 +97,7 @@ test('a frame within one chunk is delivered without a copy', () => {
   ]);
 });
 
-/** Length field, limit, and what the sink is told. */
+/** Name, value of the length field, and the expected fault. */
 const FAULTS: readonly (readonly [string, number, FrameFault])[] = [
   ['one above the limit', 101, 'oversized'],
   ['the largest int', 0x7fffffff, 'oversized'],

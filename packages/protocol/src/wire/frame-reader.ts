@@ -20,8 +20,8 @@ export type FrameFault = 'negative-length' | 'oversized';
 
 export interface FrameSink {
   /**
-   * One payload, at buffer[start, end). False pauses the reader after this frame, which counts as
-   * delivered. It may pause and resume the reader but must not push.
+   * Receives one payload at buffer[start, end). Returning false pauses the reader after this frame,
+   * which counts as delivered. May call `pause` and `resume`, but not `push`.
    */
   onFrame(buffer: Uint8Array, start: number, end: number): boolean;
   /**

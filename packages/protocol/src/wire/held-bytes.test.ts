@@ -6,7 +6,7 @@ import { HeldBytes } from './held-bytes.ts';
 
 const CHUNK = new Uint8Array(1000).fill(7);
 
-/** A stream of `total` bytes in chunks; the largest buffer on the way. */
+/** Appends chunks until `total` bytes are held, and returns the peak buffer size. */
 function fill(held: HeldBytes, total: number, bytesMax?: number): number {
   let largest = 0;
   while (held.length < total) {

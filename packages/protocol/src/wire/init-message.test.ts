@@ -49,7 +49,7 @@ test('INIT of a peer older than 3.5 contains only its sid', () => {
   assert.equal(r.remaining(), 0);
 });
 
-/** Version word, length, address text, and the addresses left or why not. */
+/** Name, version field, address text, and the expected addresses or `malformed`. */
 const INITS: readonly (readonly [string, number, string, readonly string[] | 'malformed'])[] = [
   ['wildcards', -65535, '0.0.0.0:1|[::]:2|a:3', ['a:3']],
   ['a wildcard alone', -65536, '0.0.0.0:1', []],

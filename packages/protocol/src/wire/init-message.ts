@@ -19,14 +19,14 @@ import type { JuteWriter } from './jute-writer.ts';
 import { readSid, writeSid } from './sid.ts';
 
 export interface InitMessage {
-  /** 0 for a peer older than 3.5, which sends its sid alone. */
+  /** 0 for a peer older than 3.5, which sends only its sid. */
   readonly version: 0 | 1 | 2;
   readonly sid: number;
   /** The sender's election addresses. May be empty. */
   readonly addresses: readonly HostPort[];
 }
 
-/** The version numbers on the wire are -65536 and -65535: this high half, these low halves. */
+/** The high and low halves of the wire versions -65536 and -65535. */
 const VERSION_HI = -1;
 const VERSION_1_LO = -65536;
 const VERSION_2_LO = -65535;
@@ -60,8 +60,8 @@ export function readInit(r: JuteReader): InitMessage | 'incomplete' | 'malformed
 }
 
 /**
- * One message, to be sent with one write because Java reads the address with one read. Without
- * `multiAddress`, version 1 and only the first address.
+ * Encodes one INIT. Send it in a single write, because Java reads the address with a single read.
+ * Without `multiAddress`, uses version 1 and only the first address.
  */
 export function writeInit(
   w: JuteWriter,

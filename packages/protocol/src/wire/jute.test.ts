@@ -65,7 +65,7 @@ test('any byte but zero reads as true', () => {
   }
 });
 
-/** Bytes, limit, and whether the string or buffer is acceptable. */
+/** Name, bytes, limit, and whether the string or buffer is valid. */
 const LENGTHS: readonly (readonly [string, string, number, boolean])[] = [
   ['at the limit', '00000004 61616161', 4, true],
   ['above the limit', '00000005 6161616161', 4, false],

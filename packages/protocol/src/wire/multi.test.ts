@@ -103,7 +103,7 @@ const encoded = (write: (w: JuteWriter) => void): JuteReader => {
   return new JuteReader().reset(w.toBytes(), 0, w.position);
 };
 
-/** Name, operation that carries it, bytes. */
+/** Name, opcode of the request, and a function that writes its body. */
 const UNDECODABLE: readonly (readonly [string, number, (w: JuteWriter) => void])[] = [
   ['a read in a multi', OpCode.multi, (w) => multi.writeMultiRequest(w, [check, getData])],
   ['a write in a multiRead', OpCode.multiRead, (w) => multi.writeMultiRequest(w, [check])],

@@ -35,7 +35,7 @@ export const NOTIFICATION_VERSION = 2;
 
 export interface Notification {
   readonly state: ServerState;
-  /** Proposed or followed sid; SID_NONE in the vote of a member that may not vote. */
+  /** The sid of the proposed or current leader; SID_NONE from a non-voting member. */
   readonly leader: number;
   /** ZXID_MIN in the vote of an observer, ZXID_NONE from an unexpectedly empty member. */
   readonly zxid: number;

@@ -20,7 +20,7 @@ import { data, id, int32, record, zxid } from './record.test-kit.ts';
 
 const DATA_BYTES_MAX = 64;
 
-/** Keeps ranges and looks at them in the end; a SNAP says in its zxid how long its body is. */
+/** Stores ranges and reads them only at the end. A SNAP's zxid holds the length of its body. */
 class KeepingSink implements QuorumPacketSink {
   readonly kept: [number, number, Uint8Array, number, number, readonly Id[] | null][] = [];
   readonly reader = new QuorumPacketReader(DATA_BYTES_MAX, this);
@@ -124,7 +124,7 @@ test('packets and raw bodies are the same however the input is split or paused',
   );
 });
 
-/** Name, the bytes of a packet as ints, and what the sink is told. */
+/** Name, the packet as ints, and the expected fault and offending value. */
 const FAULTS: readonly (readonly [string, readonly number[], PacketFault, number])[] = [
   ['a data length below -1', [5, 0, 1, -2, -1], 'data-length', -2],
   ['a data length above the bound', [5, 0, 1, DATA_BYTES_MAX + 1, -1], 'data-length', 65],

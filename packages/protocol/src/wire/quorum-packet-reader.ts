@@ -37,8 +37,8 @@ export interface QuorumPacketSink {
     auth: readonly Id[] | null,
   ): void;
   /**
-   * Bytes of a raw body; returns how many of them belong to it. Fewer than given end the raw mode,
-   * as `leaveRaw` does, which is needed when the body ends with the last byte given.
+   * Receives raw bytes and returns how many belong to the body. Returning fewer than were passed
+   * ends raw mode. If the body ends exactly at `end`, the sink must call `leaveRaw` instead.
    */
   onRaw(buffer: Uint8Array, start: number, end: number): number;
   /** The stream is corrupt, and the reader drops all further input. */
@@ -60,7 +60,7 @@ export class QuorumPacketReader extends StreamReader {
   #reader: JuteReader;
   #bytesNeeded: number = HEAD_BYTES;
   #raw = false;
-  /** Bytes of the current packet that are known to be well-formed; 0 until its header is. */
+  /** Number of validated bytes of the current packet; 0 until its header has been validated. */
   #scannedBytes = 0;
   #authStartBytes = 0;
   #stringsLeft = 0;
@@ -124,7 +124,7 @@ export class QuorumPacketReader extends StreamReader {
     return consumed;
   }
 
-  /** The end of the packet that begins at `start`, INCOMPLETE or FAULTY. */
+  /** Returns the end offset of the packet at `start`, or INCOMPLETE or FAULTY. */
   #parse(buffer: Uint8Array, start: number, end: number): number {
     const r = this.#reader.reset(buffer, start, end);
     if (this.#scannedBytes === 0) {
@@ -151,7 +151,7 @@ export class QuorumPacketReader extends StreamReader {
     if (r.remaining() < HEAD_BYTES) return this.#needs(HEAD_BYTES);
     this.#type = r.int();
     this.#zxid = r.zxid();
-    // Saturation hides the actual value. Of the extreme values, only the named one is valid.
+    // Decoding saturates, so check the raw bytes. Only Long.MIN_VALUE is a valid extreme.
     if (this.#zxid === ZXID_MAX || this.#zxid === ZXID_MIN) {
       const hi = r.view.getInt32(start + 4);
       if (hi !== -0x80000000 || r.view.getInt32(start + 8) !== 0) return this.#fault('zxid', hi);
@@ -171,7 +171,7 @@ export class QuorumPacketReader extends StreamReader {
     return 0;
   }
 
-  /** Steps over one string of the authinfo; 0, INCOMPLETE or FAULTY. */
+  /** Skips one string of the authinfo. Returns 0, INCOMPLETE or FAULTY. */
   #scanString(start: number): number {
     const r = this.#reader;
     if (r.remaining() < LENGTH_BYTES) return this.#needs(this.#scannedBytes + LENGTH_BYTES);

@@ -50,7 +50,7 @@ export const RECORD_TABLE = {
   CreateRequest: CREATE,
   CreateTTLRequest: `${CREATE}, long ttl`,
   DeleteRequest: PATH_VERSION,
-  // A buffer in Apache's class, which gives the same bytes.
+  // Apache's class declares the path as a buffer, which has the same encoding.
   DeleteContainerRequest: PATH,
   CheckVersionRequest: PATH_VERSION,
   SetDataRequest: 'ustring path, buffer data, int version',

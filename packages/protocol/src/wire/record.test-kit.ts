@@ -11,7 +11,7 @@ import { ZXID_MAX, ZXID_MIN, ZXID_NONE } from '../base/zxid.ts';
 import { JuteReader } from './jute-reader.ts';
 import { JuteWriter } from './jute-writer.ts';
 
-/** A record as the readers make it: an ordinary object. */
+/** Generates records with the ordinary object prototype, as the readers return them. */
 export function record<T>(model: { [K in keyof T]: fc.Arbitrary<T[K]> }): fc.Arbitrary<T> {
   return fc.record(model, { noNullPrototype: true }) as fc.Arbitrary<T>;
 }
@@ -48,8 +48,8 @@ export const persisted = {
 export const stat = record({ ...persisted, dataLength: int32, numChildren: int32 });
 
 /**
- * Checks one record type. `mayEndAt` tells the lengths at which a record of `bytes` bytes may
- * lawfully end early.
+ * Checks one record type. `mayEndAt` returns whether a record of `bytes` bytes is still valid when
+ * truncated to `end` bytes.
  */
 export function checkRecord<T>(
   name: string,

@@ -26,7 +26,7 @@ type RecordOf<Fields extends Readonly<Record<string, AnyCodec>>> = {
   readonly [Name in keyof Fields]: ValueOf<Fields[Name]>;
 };
 
-/** Fields in the order of the wire. */
+/** Builds a record's codec from its fields, listed in wire order. */
 export function record<Fields extends Readonly<Record<string, AnyCodec>>>(
   fields: Fields,
 ): Codec<RecordOf<Fields>> {

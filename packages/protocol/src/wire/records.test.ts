@@ -51,7 +51,7 @@ checkRecord(
 );
 
 const session = { sessionHi: int32, sessionLo: int32, password: kit.data };
-/** The last byte may be missing, but then it is not there at all. */
+/** The record is also valid without its last byte, the optional readOnly flag. */
 const withoutReadOnly = (end: number, bytes: number) => bytes - end === 1;
 const readOnly = fc.option(kit.bool, { nil: null });
 checkRecord(
@@ -92,7 +92,7 @@ test('Stat and StatPersisted have the lengths in limits.ts', () => {
   assert.equal(w.position, STAT_PERSISTED_BYTES);
 });
 
-/** Vectors of Ids, ACLs and strings, each with the bytes of one smallest element. */
+/** Name, reader and minimum element size in bytes, for vectors of Ids, ACLs and strings. */
 const VECTORS: readonly (readonly [string, (r: JuteReader) => unknown, number])[] = [
   ['Ids', acls.readIdVector, 8],
   ['ACLs', acls.readAclVector, 12],
@@ -122,7 +122,7 @@ test('null strings in a vector read as empty ones', () => {
   assert.equal(r.failed, false);
 });
 
-/** A reader on a count, then zeros, then integers. */
+/** Returns a reader over `count`, followed by the zeros and then by `ints`. */
 function vectorOf(count: number, zeros: number, ints: readonly number[] = []): JuteReader {
   const w = new JuteWriter();
   w.int(count);

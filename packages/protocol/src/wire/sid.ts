@@ -8,10 +8,10 @@ import { ZXID_MIN, zxidFrom } from '../base/zxid.ts';
 import type { JuteReader } from './jute-reader.ts';
 import type { JuteWriter } from './jute-writer.ts';
 
-/** The smallest long: leader in the vote of a member that may not vote; the same as ZXID_MIN. */
+/** Long.MIN_VALUE, which a non-voting member sends as the leader in its vote. Equals ZXID_MIN. */
 export const SID_NONE = ZXID_MIN;
 
-/** The largest long: an observer without an id, for which an acceptor substitutes one. */
+/** Long.MAX_VALUE, sent by an observer without an ID. The accepting server assigns it one. */
 export const SID_ANONYMOUS = Number.MAX_SAFE_INTEGER;
 
 /** Exact from -1 to 2^53 - 2; bigger values read as SID_ANONYMOUS, smaller ones as SID_NONE. */
