@@ -80,7 +80,7 @@ export class DamageDrill extends Drill {
     for (const server of this.ensemble.servers) server.kill();
   }
 
-  /** Through the leader; `expectEverything` looks for these znodes. */
+  /** Creates znodes through the leader. `expectEverything` checks for them later. */
   writeSome(): void {
     const path = `/batch${this.#paths.length}`;
     assert.ok(this.write(this.leader(), WRITES, path), this.state());
@@ -88,7 +88,7 @@ export class DamageDrill extends Drill {
     this.settle();
   }
 
-  /** Every member that serves has every write that was acknowledged. */
+  /** Asserts that every serving member has every acknowledged write. */
   expectEverything(): void {
     for (const sid of this.sids.filter((one) => this.isServing(one))) {
       const { nodes } = this.peer(sid).state.database.tree;
@@ -96,14 +96,14 @@ export class DamageDrill extends Drill {
     }
   }
 
-  /** As a process sees them. */
+  /** Lists the file names that a server process would see. */
   namesIn(sid: number, directory: DiskDirectory): string[] {
     const { disk } = this.server(sid);
     const isThere = (name: string) => disk.file(directory, name)?.damage?.isDeleted !== true;
     return [...disk.durableFiles(directory).keys()].filter(isThere);
   }
 
-  /** In the middle of what the file holds. Returns the file. */
+  /** Damages the middle of a file's contents, and returns the file. */
   damage(sid: number, what: FileKind, kind: DamageKind): DiskFile {
     if (what === 'zabra.intent') this.#leaveIntent(sid);
     const { disk } = this.server(sid);
@@ -121,7 +121,7 @@ export class DamageDrill extends Drill {
     return file;
   }
 
-  /** Of a member that is down. */
+  /** Overwrites an epoch file of a stopped member. */
   writeEpoch(sid: number, name: 'acceptedEpoch' | 'currentEpoch', epoch: number): void {
     const bytes = encodeEpoch(epoch);
     this.server(sid).disk.submit({ kind: 'replace', directory: 'snap', name, bytes, token: 0 });
@@ -147,7 +147,7 @@ export class DamageDrill extends Drill {
     return names[what] ?? what;
   }
 
-  /** As after a crash during a truncation that cuts nothing off. */
+  /** Leaves an intent file, as after a crash during a truncation that removes nothing. */
   #leaveIntent(sid: number): void {
     const { disk } = this.server(sid);
     const newest = this.#nameOf(sid, 'newest log');

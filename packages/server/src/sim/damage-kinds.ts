@@ -19,11 +19,11 @@ export type DamageKind = (typeof DAMAGE_KINDS)[number];
 
 export interface Blow {
   readonly kind: DamageKind;
-  /** Within the file. */
+  /** The byte offset in the file. */
   readonly position: number;
   /** 0 to 7. */
   readonly bit: number;
-  /** What a misdirected write was meant for: bytes of another file, or of another place. */
+  /** The contents of a misdirected write: bytes from another file or offset. */
   readonly stray: Uint8Array;
 }
 

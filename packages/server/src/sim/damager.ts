@@ -16,7 +16,7 @@ import type { SimEnsemble } from './ensemble.ts';
 import type { SimServer } from './sim-server.ts';
 import type { Trace } from './trace.ts';
 
-/** A pass that ends after this many others has begun after the damage. */
+/** Scrub passes needed to confirm a repair. The first may have begun before the damage. */
 const PASSES_TO_HEAL = 2;
 /** The size of a watermark slot, which exceeds that of any other side file. */
 const RECORD_BYTES = 160;
@@ -25,7 +25,7 @@ const SLOT_BYTES = 4096;
 interface Injury {
   readonly life: number;
   readonly passCount: number;
-  /** It affects the files that reveal other damage, so it must be the only damage. */
+  /** The damage hit a file used to detect other damage, so no more may be injected. */
   readonly hitsEvidence: boolean;
 }
 
@@ -50,7 +50,7 @@ export class Damager {
     this.#trace = trace;
   }
 
-  /** No scrub has confirmed yet that these are intact again. */
+  /** The damaged servers that no scrub has yet confirmed as repaired. */
   get injuredSids(): number[] {
     for (const [server, { life, passCount }] of this.#injuries) {
       const healedAt = server.lifeCount === life ? passCount + PASSES_TO_HEAL : 1;
@@ -59,7 +59,7 @@ export class Damager {
     return [...this.#injuries.keys()].map(({ sid }) => sid);
   }
 
-  /** Half of the victims are stopped first, so that recovery meets the damage before the scrub. */
+  /** Half of the victims are stopped first, so that recovery finds the damage before the scrub. */
   inject(server: SimServer<Peer>): void {
     const injured = [...this.injuredSids, server.sid];
     const { configurations, durability } = this.#ensemble.checkers;
@@ -118,7 +118,7 @@ function newest(
     .slice(0, count);
 }
 
-/** None without a watermark in force: then it is not known what was acknowledged. */
+/** The files that may be damaged. Empty unless a valid watermark shows what was acknowledged. */
 function targetsOf({ disk }: SimServer<Peer>): Target[] {
   const slot = readWatermark(durableReader(disk));
   const isSeen = disk.file('log', 'zabra.watermark')?.damage === null;

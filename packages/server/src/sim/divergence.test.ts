@@ -12,7 +12,7 @@ import { simulateDamage } from './simulation.ts';
 const WRONG = 'The history has diverged';
 const LINK_OFFSET = 8;
 
-/** Its files become those that Apache would have left: no links, and no side files. */
+/** Converts a server's files to those that Apache would have left: no links and no side files. */
 function makeForeign(drill: DamageDrill, sid: number): void {
   const { disk } = drill.server(sid);
   for (const directory of ['log', 'snap'] as const) {
@@ -86,7 +86,7 @@ describe('a member whose tree has changed without a transaction', () => {
     drill.killAll();
     drill.start(3);
     drill.run(100);
-    // Unlike `diverge`, this leaves the checkers on their guard.
+    // Unlike `diverge`, this does not tell the checkers to expect a mismatch.
     drill.peer(3).state.database.tree.setData('/zookeeper', Uint8Array.of(1), 0, 1, 1, 0, 0);
     drill.ensemble.checkers.durability.onDamaged(3);
     drill.start();

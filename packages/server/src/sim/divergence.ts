@@ -7,7 +7,7 @@
 import type { Peer } from '../peer/peer.ts';
 import type { SimEnsemble } from './ensemble.ts';
 
-/** It counts in the digest, and no client of the simulation reads it. */
+/** This znode is included in the digest, and no simulated client reads it. */
 const PATH = '/zookeeper';
 const DATA = Uint8Array.of(1);
 

@@ -45,7 +45,7 @@ export class Drill {
   readonly net: SimNet;
   readonly ensemble: SimEnsemble;
   readonly #prng = new Prng(1);
-  /** What servers wrote into their logs since that was forgotten. */
+  /** The servers' log lines since the last call to `forget`. */
   readonly #said: { readonly sid: number; readonly text: string }[] = [];
   readonly #loads: SimClient[] = [];
   #clientCount = 0;
@@ -58,7 +58,7 @@ export class Drill {
       this.#said.push({ sid: Number(where.slice('server '.length)), text: what });
     };
     this.ensemble = new SimEnsemble(this.net, whole, this.#prng, new Trace(this.clock, { onLine }));
-    // The checkers of the wires do not understand SASL.
+    // The packet checkers cannot parse SASL.
     if (whole.quorumSasl) this.net.onSent = () => undefined;
   }
 
@@ -68,7 +68,7 @@ export class Drill {
     return server;
   }
 
-  /** Those that are down of the given ones; of all when none is given. */
+  /** Starts the given servers, or all by default, unless they are already running. */
   start(...sids: readonly number[]): void {
     for (const server of this.ensemble.servers) {
       if (sids.length > 0 && !sids.includes(server.sid)) continue;
@@ -77,8 +77,8 @@ export class Drill {
   }
 
   /**
-   * The checkers know one history, of one ensemble. Where servers begin others, nobody watches but
-   * the test.
+   * Disables the checkers, which assume one ensemble with one history. For tests in which servers
+   * start separate histories.
    */
   dismissCheckers(): void {
     const nothing = (): void => undefined;
@@ -89,14 +89,14 @@ export class Drill {
     Object.assign(sessions, { onSubmitted: nothing, onReply: nothing, onConnected: nothing });
   }
 
-  /** Its host loses power, and its volume. */
+  /** Cuts a server's power and erases its volume. */
   wipe(sid: number): void {
     const server = this.server(sid);
     server.cutPower();
     server.disk.erase();
   }
 
-  /** Its process ends, and of its files only Apache's stay, as in a copy that a backup is. */
+  /** Kills a server and keeps only the files that Apache also has, as a backup does. */
   leaveAsBackup(sid: number): void {
     const { disk } = this.server(sid);
     this.server(sid).kill();
@@ -109,7 +109,7 @@ export class Drill {
     this.run(100);
   }
 
-  /** As a standalone server; its next start is that of a member again. */
+  /** Starts a server in standalone mode, for this start only. */
   startAlone(sid: number): void {
     const server = this.server(sid);
     server.configs.isAlone = true;
@@ -117,7 +117,7 @@ export class Drill {
     server.configs.isAlone = false;
   }
 
-  /** Simulated milliseconds pass. */
+  /** Advances simulated time. */
   run(ms: number): void {
     this.clock.runUntil(this.clock.nowUs + ms * 1000);
   }
@@ -132,7 +132,7 @@ export class Drill {
     }
   }
 
-  /** Waits until all that run serve one state. */
+  /** Waits until all running servers serve the same state. */
   settle(): void {
     this.waitFor('one state', () => this.isSettled());
   }
@@ -143,7 +143,7 @@ export class Drill {
     return statuses.every(({ serving, digest }) => serving && digest === first?.digest);
   }
 
-  /** -1 while none of those that run serves as leader. */
+  /** Returns the sid of the serving leader, or -1 if there is none. */
   leader(): number {
     const found = this.ensemble
       .statuses()
@@ -151,25 +151,25 @@ export class Drill {
     return found?.sid ?? -1;
   }
 
-  /** What every server says of itself. */
+  /** Formats the status of every server. */
   state(): string {
     const lines = this.ensemble.servers.map(({ sid, machine }) => {
       if (machine === null) return `${sid} down`;
       const { role, phase, serving, currentEpoch, lastProcessedZxid } = machine.status();
       const what = `${sid} ${role} ${serving ? 'serving' : phase} in epoch ${currentEpoch}`;
-      // The start of an epoch is no transaction, and whether a server shows it says nothing.
+      // Omit an epoch's start zxid: it is not a transaction, and not every server reports it.
       if (counterOf(lastProcessedZxid) === 0) return what;
       return `${what}, zxid ${zxidToHex(lastProcessedZxid)}`;
     });
     return lines.join('\n');
   }
 
-  /** What servers have said up to here counts no more. */
+  /** Discards the log lines recorded so far. */
   forget(): void {
     this.#said.length = 0;
   }
 
-  /** How often a server has written such a line into its log. */
+  /** Counts the server's log lines that match the pattern. */
   countOf(sid: number, says: RegExp): number {
     return this.#said.filter((line) => line.sid === sid && says.test(line.text)).length;
   }
@@ -184,7 +184,7 @@ export class Drill {
     return this.#said.some((line) => line.sid === sid && line.text.includes(text));
   }
 
-  /** Keeps a server apart from the others. */
+  /** Partitions a server from the others. */
   isolate(sid: number): void {
     const { host } = this.server(sid);
     for (const other of this.ensemble.servers) {
@@ -198,7 +198,7 @@ export class Drill {
     this.net.heal();
   }
 
-  /** Ends every connection between that server and others, with what is under way. */
+  /** Cuts all of the server's connections, dropping the data in flight. */
   cut(sid: number): void {
     const { host } = this.server(sid);
     for (const connection of this.net.connections) {
@@ -212,17 +212,17 @@ export class Drill {
     this.server(sid).setHealth(disk, HEALTHY_PACE);
   }
 
-  /** From now on it runs so. */
+  /** Changes the server's processing speed, and resets its disk to healthy. */
   setPace(sid: number, changes: Partial<PaceOptions>): void {
     this.server(sid).setHealth(HEALTHY_DISK, { ...HEALTHY_PACE, ...changes });
   }
 
-  /** From now on no sync of that server succeeds, or all do again. */
+  /** Sets whether all disk syncs of the server fail. */
   setSyncsFail(sid: number, fail: boolean): void {
     this.server(sid).setHealth({ ...HEALTHY_DISK, failOneIn: fail ? 1 : 0 }, HEALTHY_PACE);
   }
 
-  /** A client with a session of its own at these servers; `onReply` hears of every answer. */
+  /** Creates a client of these servers with its own session. `onReply` receives every reply. */
   client(
     sids: readonly number[],
     onReply: (request: Request) => void,
@@ -259,7 +259,7 @@ export class Drill {
     return client;
   }
 
-  /** Asks one thing of one server; null without an answer within the session's timeout. */
+  /** Sends one request to a server. Returns null if unanswered within the session timeout. */
   ask(request: Request, sid: number): Request | null {
     const seen: { answer: Request | null } = { answer: null };
     const client = this.client([sid], (replied) => {
@@ -272,7 +272,7 @@ export class Drill {
     return seen.answer;
   }
 
-  /** Whether that many writes through a server were acknowledged, all of them. */
+  /** Sends `count` writes through a server. Returns true if all were acknowledged. */
   write(sid: number, count: number, path: string): boolean {
     const acknowledged: Request[] = [];
     const client = this.client([sid], (replied) => {
@@ -285,7 +285,7 @@ export class Drill {
     return acknowledged.length === count;
   }
 
-  /** From now on a client of these servers creates a znode every so often. */
+  /** Starts a client of these servers that creates znodes periodically. */
   load(sids: readonly number[], everyUs: number): void {
     const client = this.client(sids, () => undefined);
     this.#loads.push(client);
@@ -298,12 +298,12 @@ export class Drill {
     submit();
   }
 
-  /** No client creates anything any more. */
+  /** Stops the clients started by `load`. */
   endLoads(): void {
     for (const client of this.#loads.splice(0)) client.crash(false);
   }
 
-  /** The data of a znode as that server shows it; null when it has none. */
+  /** Reads a znode's data from a server. Returns null if there is none. */
   read(sid: number, path: string): string | null {
     const request = new GetDataRequest(path);
     this.ask(request, sid);
@@ -312,7 +312,7 @@ export class Drill {
   }
 }
 
-/** Of a persistent znode that anybody may do anything to, unless it is said otherwise. */
+/** Builds a create request, by default for a persistent znode with the open ACL. */
 export function createRequest(
   path: string,
   data: string,

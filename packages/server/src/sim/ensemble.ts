@@ -52,7 +52,7 @@ export class SimEnsemble {
     net.onSent = (from, bytes) => this.#onSent(from, bytes);
   }
 
-  /** Status of those that run, in the order of their sids. */
+  /** The status of each running server, in sid order. */
   statuses(): PeerStatus[] {
     return this.servers.flatMap(({ machine }) => (machine === null ? [] : [machine.status()]));
   }
@@ -83,7 +83,7 @@ export class SimEnsemble {
     configs.committed = memberOf(present, sid) === null ? joinerConfig(sid, present) : present;
   }
 
-  /** What an operator finds in /zookeeper/config. */
+  /** The committed configuration, as an operator would read it from /zookeeper/config. */
   #present(): EnsembleConfig {
     const { config } = parseEnsembleText(this.checkers.configurations.latest.text);
     assert(config !== null, 'A committed configuration can be read');
@@ -132,7 +132,7 @@ export class SimEnsemble {
   }
 }
 
-/** Deleted files stay for the checkers until their server gives up that part of its history. */
+/** The checkers still see deleted files until the server discards that part of its history. */
 function forgetDeletedFiles({ disk }: SimServer<Peer>, request: DiskRequest): boolean {
   if (request.kind !== 'replace' || request.name !== INTENT_FILE) return false;
   const intent = readIntent(durableReader(disk));

@@ -10,23 +10,23 @@ import { simulate } from './simulation.ts';
 import type { Plan } from './world/plan.ts';
 
 const DETECTION_MS = 600;
-/** Turns come at least so often; the one that notices may come that late. */
+/** The longest interval between turns, which adds to the detection time. */
 const TURN_MS = 25;
 
 const PLAN: Plan = {
   ...QUIET_PLAN,
   voterCount: 3,
   observerCount: 1,
-  // Java's time is five times as long.
+  // Apache's timeout (syncLimit) is five ticks.
   tickTimeMs: 600,
   failureDetectionMs: DETECTION_MS,
   faultsUs: 8_000_000,
 };
 
 interface Seen {
-  /** Of leaders and of learners, ms. */
+  /** How long each leader or learner had been silent when it was detected, in ms. */
   readonly silencesMs: { readonly leader: number[]; readonly learner: number[] };
-  /** Noticed in Java's time. */
+  /** Log lines of failures that only Apache's timeout (syncLimit) detected. */
   readonly late: string[];
   readonly leaderships: number;
 }

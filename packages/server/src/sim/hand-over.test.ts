@@ -16,7 +16,7 @@ import type { Plan } from './world/plan.ts';
 
 /** By then every ensemble serves and every client has its session. */
 const SETTLED_US = 1_000_000;
-/** From the end of one reign to the beginning of the next. */
+/** The longest allowed gap between two leadership terms. */
 const PAUSE_US_MAX = 50_000;
 
 const KINDS = [
@@ -31,7 +31,7 @@ interface Seen {
   readonly rollovers: number;
 }
 
-/** Runs without faults; pauses are those of reigns that were handed over. */
+/** Runs without faults, and measures the pause at each leadership transfer. */
 function run(seed: number, plan: Plan): Seen {
   const lost: string[] = [];
   const pausesUs: number[] = [];

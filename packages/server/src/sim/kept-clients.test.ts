@@ -19,7 +19,7 @@ import type { Plan } from './world/plan.ts';
 
 const OK = errorName(ErrorCode.OK);
 const LOST = errorName(ErrorCode.CONNECTIONLOSS);
-/** Long enough that the third of it is no limit. */
+/** Clients stay connected for a third of this timeout without a leader, which is ample here. */
 const PATIENT = { sessionTimeoutMs: 10_000 };
 /** The first client of a drill. */
 const CLIENT_HOST = '10.0.1.1';

@@ -12,7 +12,7 @@ const CLIENT_COUNT = 30;
 const TIMEOUT_MS = 4000;
 const TICK_MS = 2000;
 const EXPIRY = /Expiring session/;
-/** A slice is over before all that has come is read; no client is answered in time. */
+/** A time slice ends before all input is read, so no client is answered in time. */
 const SLICES = { inputsMax: 10, inputUs: 100_000 };
 
 interface Scene {
@@ -21,7 +21,7 @@ interface Scene {
   readonly clients: readonly SimClient[];
 }
 
-/** Clients of the leader, or of a follower. */
+/** Starts an ensemble with clients connected to either the leader or a follower. */
 function begin(voterCount: number, isAtLeader: boolean): Scene & { readonly sid: number } {
   const drill = new Drill({ voterCount, tickTimeMs: TICK_MS, failureDetectionMs: 1500 });
   drill.start();
@@ -53,7 +53,7 @@ describe('sessions of a server that runs only in short time slices', () => {
 
   it('survive on a follower whose packets reach the leader late', () => {
     const { drill, sid, leader } = begin(3, false);
-    // Ever longer, so that the leader knows it for slow and not for dead.
+    // Lengthen the turns gradually, so that the leader considers the follower slow, not dead.
     for (const turnUsMin of [1_200_000, 2_000_000, 3_000_000]) {
       drill.setPace(sid, { turnUsMin, turnUsMax: turnUsMin + 100_000 });
       drill.run(20_000);
@@ -66,7 +66,7 @@ describe('sessions of a server that runs only in short time slices', () => {
     drill.setPace(sid, SLICES);
     drill.run(10_000);
     for (const client of clients) client.crash(true);
-    // What the clients had said is read first.
+    // Allow extra time for the server to read the clients' queued requests.
     drill.run(4 * TIMEOUT_MS + TICK_MS + 10_000);
     assert.equal(drill.countOf(sid, EXPIRY), CLIENT_COUNT);
   });

@@ -17,7 +17,7 @@ const PLAN: Plan = {
   faultEveryUs: 300_000,
   faults: { ...QUIET_PLAN.faults, kill: 3, powerCut: 3, isolate: 4, pause: 2, loseVolume: 4 },
 };
-/** Of volumes that were lost in all runs, at least. */
+/** The minimum number of volumes lost across all runs. */
 const LOSSES_MIN = 12;
 
 it('an ensemble that loses its volumes one at a time loses no data, in 12 seeds', () => {

@@ -14,13 +14,13 @@ import type { Plan } from './world/plan.ts';
 
 /** The first client of a drill. */
 const CLIENT_HOST = '10.0.1.1';
-/** For all to find their places after a hand-over. */
+/** Time for all members to take their new roles after a leadership transfer. */
 const SETTLED_MS = 300;
 
 interface Move {
   readonly name: string;
   readonly plan: Partial<Plan>;
-  /** From where the client goes and where to, once the leadership has moved. */
+  /** The servers that the client moves between, given the leader after the transfer. */
   readonly way: (leader: number) => readonly [from: number, to: number];
 }
 
@@ -67,7 +67,7 @@ describe('a session that has moved during a leadership transfer', () => {
       drill.waitFor('the first write', () => answers.length === 1);
       handOver(drill);
       assert.equal(drill.leader(), next);
-      // What it sends from here on is late.
+      // From here on, the client's requests to its old server are delayed.
       drill.net.unblock(CLIENT_HOST, taken);
       drill.net.block(CLIENT_HOST, left);
       client.submit(createRequest('/late', 'x'));

@@ -8,18 +8,18 @@
 export interface Mutation {
   /** The rule, as a sentence that the mutation makes false. */
   readonly rule: string;
-  /** Below `dist`. */
+  /** The path relative to `dist`. */
   readonly file: string;
-  /** Stands there exactly once. */
+  /** The text to replace. It must occur exactly once in the file. */
   readonly find: string;
   readonly replace: string;
   /** The property that must be violated. */
   readonly property: RegExp;
-  /** Within how many seeds it must be found; more than `SEEDS_QUICK` take a night. */
+  /** The number of seeds allowed to find the bug. Above `SEEDS_QUICK`, it runs only nightly. */
   readonly seeds: number;
-  /** Where the search starts, 1 by default: a seed that is known to find it saves time. */
+  /** The first seed to try, 1 by default. A seed known to find the bug saves time. */
   readonly firstSeed?: number;
-  /** The seeds are those with disk damage. */
+  /** The seeds run with disk damage. */
   readonly hasDamage?: true;
   /** The seeds run with `crashingPlan`. */
   readonly hasCrashes?: true;

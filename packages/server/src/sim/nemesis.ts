@@ -18,7 +18,7 @@ import type { FaultWeights, Plan } from './world/plan.ts';
 import type { SimClock } from './world/sim-clock.ts';
 import type { Connection, SimNet, SimWorld } from './world/sim-net.ts';
 
-/** Longest time for which something stays broken. */
+/** The maximum duration of a fault. */
 const BROKEN_US_MAX = 3_000_000;
 const CLOG_US_MAX = 300_000;
 const PAUSE_US_MAX = 2_000_000;
@@ -29,7 +29,7 @@ const SECOND_CRASH_US_MAX = 60_000;
 
 type Fault = keyof FaultWeights;
 
-/** What the nemesis cannot do or know by itself. */
+/** The operations and queries that the nemesis delegates to the ensemble. */
 interface Members<M extends Machine> {
   loseVolume(server: SimServer<M>): void;
   damage(server: SimServer<M>): void;
@@ -46,7 +46,7 @@ export class Nemesis<M extends Machine> {
   readonly #trace: Trace;
   readonly #members: Members<M>;
   readonly #faults: Fault[] = [];
-  /** Down, and to be started again. */
+  /** Stopped servers whose restart is scheduled. */
   readonly #returning = new Set<SimServer<M>>();
   #isActive = false;
 
@@ -201,7 +201,7 @@ export class Nemesis<M extends Machine> {
     server.cutPower();
   }
 
-  /** Some hosts on one side; at least one, and not all. */
+  /** Picks the hosts on one side of a partition: at least one, but not all. */
   #someHosts(): string[] {
     const hosts = this.#servers.map(({ host }) => host);
     this.#prng.shuffle(hosts);

@@ -16,7 +16,7 @@ const PLAN: Plan = {
   hasObserverMasters: true,
 };
 
-/** Runs it; who brought an observer in step, as what it was then. */
+/** Runs the plan. Returns each server that synchronized an observer, with its role at the time. */
 function mastersOf(seed: number, plan: Plan): { role: string; server: string }[] {
   const roles = new Map<string, string>();
   const found: { role: string; server: string }[] = [];

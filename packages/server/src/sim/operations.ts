@@ -35,12 +35,12 @@ const OTHER_ACL: readonly Acl[] = [
   { perms: 1, scheme: 'ip', id: '10.0.0.0/8' },
 ];
 
-/** Sequential znodes are remembered, so that somebody removes them again. */
+/** How many sequential znodes are remembered, so that later operations can delete them. */
 const REMEMBERED_MAX = 40;
 
 type Draw = (operations: Operations) => Request;
 
-/** In the order of the weights of a plan. */
+/** The operation generators, in the order of the plan's weights. */
 const DRAWS: readonly Draw[] = [
   (o) => o.create(CreateMode.PERSISTENT, OpCode.create),
   (o) => o.create(CreateMode.EPHEMERAL, OpCode.create2),
@@ -65,7 +65,7 @@ export class Operations {
   readonly #options: WorkloadOptions;
   readonly #weightSum: number;
   readonly #remembered: string[] = [];
-  /** Versions that reads have shown, so that some conditions hold. */
+  /** Versions seen in reads, so that some conditional writes succeed. */
   readonly #versions = new Map<string, number>();
 
   constructor(prng: Prng, options: WorkloadOptions) {

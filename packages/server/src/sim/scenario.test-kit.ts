@@ -48,7 +48,7 @@ export function runScenario(text: string): string {
 class Scenario {
   #drill: Drill | null = null;
 
-  /** Carries out one line; returns what was seen. */
+  /** Executes one command and returns its output. */
   perform(line: string): string {
     const [verb = '', first = '', second = '', third = ''] = line.split(' ');
     switch (verb) {
@@ -131,7 +131,7 @@ class Scenario {
     return this.#world.state();
   }
 
-  /** A client with a session of its own asks one thing of one server. */
+  /** Sends one request to one server, from a client with its own session. */
   #ask(request: Request, sid: string): string {
     const replied = this.#world.ask(request, Number(sid));
     return replied === null ? 'no answer' : describe(replied);

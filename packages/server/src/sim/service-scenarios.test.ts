@@ -118,7 +118,7 @@ describe('a member that joins', () => {
         drill.load([2, 3], LOAD_US);
         drill.run(20);
       },
-      // Nothing happens but the load; server 1 comes at each of the points of the leader.
+      // Under steady load, server 1 starts at each packet or disk request of the leader in turn.
       begin: (drill) => drill.run(30),
       at: 3,
       strikes: { 'it comes': (drill) => drill.start(1) },
@@ -214,7 +214,7 @@ describe('the ports of a member', () => {
   it('S18: an unresponsive host does not delay an election', () => {
     const drill = new Drill({ voterCount: 5 });
     settled(drill);
-    // Nobody is told, and dials of these hosts hang for 5 s.
+    // The other servers are not notified, and dials to these hosts hang for 5 s.
     for (const sid of [1, 5]) drill.server(sid).cutPower();
     drill.waitFor('another leader', () => drill.leader() === 4, 1000);
     const sinceUs = drill.clock.nowUs;

@@ -18,8 +18,8 @@ import type { SimNet } from './world/sim-net.ts';
 const WALL_OFFSET_MS_MAX = 2000;
 
 /**
- * Voters first, then observers, then spares; the first has sid 1. None runs yet. `present` is what
- * an operator knows to be committed.
+ * Creates stopped servers with sids from 1: voters, then observers, then spares. `present` gives
+ * the committed configuration as an operator knows it.
  */
 export function makeMembers(
   net: SimNet,

@@ -16,10 +16,10 @@ import type { SimWorld } from './world/sim-net.ts';
 
 /** 2026-01-01 in UTC: where the wall clocks of the simulation start, milliseconds. */
 const WALL_START_MS = 1_767_225_600_000;
-/** The monotonic clock of a host starts somewhere; never at 0, which would hide mistakes. */
+/** A host's monotonic clock starts at a random value. It is never 0, which would hide bugs. */
 const MONOTONIC_START_MS_MAX = 1_000_000_000;
 
-/** Makes the machine of one process life over the disk that it finds. */
+/** Creates the state machine of a new process from the contents of its disk. */
 type MakeMachine<M extends Machine> = (
   disk: DiskReader,
   seed: number,
@@ -37,7 +37,7 @@ export interface ServerOptions {
   readonly wallOffsetMs: number;
 }
 
-/** What others may see; they must not touch the machine. */
+/** Receives a server's events. Observers must not modify the state machine. */
 export interface ServerObserver<M extends Machine> {
   onStarted(server: SimServer<M>): void;
   onTurnEnd(server: SimServer<M>): void;
@@ -62,7 +62,7 @@ export class SimServer<M extends Machine> {
   #options: ServerOptions;
   #wallOffsetMs: number;
   #life: ProcessLife<M> | null = null;
-  /** How many processes there have been. */
+  /** The number of times that the server has started. */
   lifeCount = 0;
 
   constructor(
@@ -108,7 +108,7 @@ export class SimServer<M extends Machine> {
     this.#life.start();
   }
 
-  /** Asks the process to end by itself. */
+  /** Requests a graceful shutdown. */
   stop(): void {
     this.#life?.stop();
   }

@@ -9,7 +9,7 @@ import { QUIET_PLAN } from './quiet-plan.test-kit.ts';
 import { simulate } from './simulation.ts';
 import { drawPlan, type Plan } from './world/plan.ts';
 
-/** Enough to meet elections, crashes and every operation; the long runs are `npm run sim`. */
+/** Enough to cover elections, crashes and every operation. Use `npm run sim` for long runs. */
 const SEEDS = 6;
 
 describe('simulate', () => {

@@ -48,9 +48,9 @@ const ANSWERS = 'A healed ensemble answers every request';
 const REPAIR = 'Damaged files are repaired';
 const EXPIRY = 'Sessions of dead clients expire, and sessions of live clients do not';
 
-/** Longest time that a healed ensemble may take, microseconds. */
+/** The time limit for a healed ensemble to converge, in microseconds. */
 const CONVERGE_US_MAX = 150_000_000;
-/** A server that was asked to end before the healing is started again after this. */
+/** The restart delay for a server that was asked to stop before the faults healed. */
 const SUPERVISED_US = 100_000;
 const POLL_US = 50_000;
 /** Every server that can find the others does so within this time. */
@@ -159,7 +159,7 @@ class Simulation {
     this.#waitFor(ANSWERS, () => this.#workload.isAnswered);
     this.#idle();
     this.#waitFor(EXPIRY, () => this.#onlyLiveSessions());
-    // Refused writes have no digest. If nothing else has followed, only a connection compares them.
+    // Refused writes carry no digest. If no others followed, only a reconnect compares the trees.
     const hasCompared = ({ machine }: SimServer<Peer>) =>
       (machine?.state.agreement.agreed.zxid ?? 0) > divergedZxid;
     if (diverged !== null && !this.#ensemble.servers.some(hasCompared)) {
@@ -171,13 +171,13 @@ class Simulation {
     if (this.#plan.faults.damage > 0) this.#restartAll();
   }
 
-  /** Then perhaps a member diverges, which the others must notice and repair. */
+  /** Waits for repairs, then may make a member diverge, which the others must detect and repair. */
   #awaitRepairs(): SimServer<Peer> | null {
     const ensemble = this.#ensemble;
     this.#waitFor(REPAIR, () => this.#damager.injuredSids.length === 0 && this.#hasLeader());
     if (!this.#plan.diverges) return null;
-    // A paused or restarting member may need a snapshot. It would copy a wrong leader and could
-    // not testify. That is a second fault, with its own case in `divergence.test.ts`.
+    // A paused or restarting member may need a snapshot. If it copied a diverged leader, its digest
+    // would not be independent. That is a second fault, covered in `divergence.test.ts`.
     const epochs = () =>
       new Set(ensemble.servers.map(({ machine }) => machine?.status().currentEpoch));
     this.#waitFor(REPAIR, () => this.#hasLeader() && epochs().size === 1);
@@ -193,7 +193,7 @@ class Simulation {
     return victim;
   }
 
-  /** What the repairs have left on disk must be enough, without any help from the others. */
+  /** Checks that each server can restart from its repaired files without help from the others. */
   #restartAll(): void {
     const { servers } = this.#ensemble;
     for (const server of servers) server.cutPower();
@@ -303,7 +303,7 @@ class Simulation {
     const live = new Set(this.#workload.sessionKeys());
     const { sessions } = this.#ensemble.checkers.ledger.model;
     for (const session of sessions.keys()) if (!live.has(session)) return false;
-    // The rest of them are local, each on one server, and there are no others.
+    // The remaining live sessions are local, each on one server. No other local sessions exist.
     let localCount = 0;
     for (const { localSessionCount } of this.#ensemble.statuses()) localCount += localSessionCount;
     return localCount === live.size - sessions.size;
@@ -313,7 +313,7 @@ class Simulation {
     const { ledger } = this.#ensemble.checkers;
     const statuses = this.#ensemble.statuses();
     const [first] = statuses;
-    // A new leader may stand at the start of its epoch, which is no transaction.
+    // A new leader may be at its epoch's start zxid, which is not a transaction.
     return statuses.every(
       ({ serving, lastProcessedZxid, digest }) =>
         serving &&
@@ -346,9 +346,9 @@ class Simulation {
     const clients = this.#workload.counts;
     return {
       simulatedMs: Math.floor(this.#clock.nowUs / 1000),
-      /** Times that a server has decided whom to follow, or to lead. */
+      /** How many times a server has decided an election. */
       elections: checkers.electionCount,
-      /** Leaders that a quorum has followed. */
+      /** How many times a leader was established. */
       leaderships: checkers.durability.leadershipCount,
       crashes: killCount + powerCutCount + stopCount,
       powerCuts: powerCutCount,
@@ -362,7 +362,7 @@ class Simulation {
       expiredSessions: clients.expiredCount,
       upgradedSessions: checkers.sessions.upgradeCount,
       operations: checkers.sessions.replyCount,
-      /** Among the operations, those that servers in read-only mode have answered. */
+      /** The number of operations answered by servers in read-only mode. */
       readOnlyReplies: checkers.sessions.readOnlyReplyCount,
       watchEvents: clients.eventCount,
       transactions: checkers.ledger.committedCount,

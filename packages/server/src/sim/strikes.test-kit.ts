@@ -16,16 +16,16 @@ export type Strike = (drill: Drill) => void;
 
 export interface Play {
   readonly plan?: Partial<Plan>;
-  /** Brings the ensemble to where the scenario begins. */
+  /** Sets up the ensemble for the scenario. */
   readonly stage: (drill: Drill) => void;
-  /** Begins what is struck; it is over when all that run serve one state. */
+  /** Starts the activity under test, which ends when all running servers serve the same state. */
   readonly begin: (drill: Drill) => void;
   /** The sid whose packets and disk requests are counted. */
   readonly at: number;
   readonly strikes: Readonly<Record<string, Strike>>;
-  /** What the undisturbed play must have shown, so that the scenario is what it says. */
+  /** Checks that the run without faults exercised the intended scenario. */
   readonly undisturbed?: (drill: Drill) => void;
-  /** What must hold when all came together, struck or not. */
+  /** Checks the ensemble after it has converged, with or without a fault. */
   readonly finally?: (drill: Drill) => void;
 }
 
@@ -46,13 +46,13 @@ export const cutPowerOfAll: Strike = (drill) => {
 };
 
 const POINTS_MAX = process.env['ZABRA_NIGHT'] === '1' ? 1000 : 8;
-/** A strike comes with the point, or while its packet or disk request is under way. */
+/** A fault is injected as its packet or disk request is issued, or while that is in flight. */
 const DELAYS_US = [0, 150, 700];
-/** For how long a strike is left to itself, ms. */
+/** How long the ensemble runs after a fault before it is healed, in ms. */
 const AFTERMATH_MS = 300;
 const AT_ONCE_US = 500;
 
-/** Counts packets and disk requests of one server, and calls at one of them. */
+/** Counts a server's packets and disk requests, and runs a callback at a chosen one. */
 class Points {
   count = 0;
   #at = -1;
@@ -110,7 +110,7 @@ function stage({ plan, stage: bring, at }: Play): { drill: Drill; points: Points
   return { drill, points };
 }
 
-/** Plays it undisturbed; returns how many points it has. */
+/** Runs the scenario without faults. Returns the number of fault injection points. */
 function playUndisturbed(play: Play): number {
   const { drill, points } = stage(play);
   points.call(-1, () => undefined);

@@ -8,7 +8,7 @@ import { describe, it } from 'node:test';
 import { Drill } from './drill.test-kit.ts';
 import { cutLinks, cutPower, cutPowerOfAll, kill, playStruck } from './strikes.test-kit.ts';
 
-/** More than the committed log of these ensembles holds. */
+/** A short committed log, so that a few writes overflow it. */
 const SHORT_LOG = { commitLogCount: 5 };
 const MORE_THAN_IT_HOLDS = 12;
 
@@ -19,7 +19,7 @@ function settled(drill: Drill): void {
   assert.ok(drill.write(1, 3, '/before'));
 }
 
-/** Server 3 leads, logs what nobody else ever has, and finds out that it leads nobody. */
+/** Isolates leader 3, which logs a tail that no other server receives, and then steps down. */
 function withTail(drill: Drill): void {
   settled(drill);
   drill.isolate(3);
@@ -30,7 +30,7 @@ function withTail(drill: Drill): void {
   );
 }
 
-/** The same; then the power of all goes, and the tail is on the disk of server 3 alone. */
+/** Like `withTail`, then all servers lose power. The tail is only on server 3's disk. */
 function withTailOnDisk(drill: Drill): void {
   withTail(drill);
   cutPowerOfAll(drill);
@@ -158,7 +158,7 @@ describe('a member that receives a snapshot', () => {
         drill.heal();
         drill.settle();
         assert.ok(drill.write(2, MORE_THAN_IT_HOLDS, '/newer'));
-        // Server 3 leads again, and server 1 knows nothing since the first epoch.
+        // Server 3 leads again, and server 1 has missed everything since the first epoch.
         drill.server(2).kill();
         drill.start(1);
       },
@@ -298,7 +298,7 @@ describe('a member that receives a DIFF from the log files', () => {
   });
 });
 
-/** A bit of a word in the log of a server turns on its disk. */
+/** Flips one bit of `word` in a server's transaction log on disk. */
 function rot(drill: Drill, sid: number, word: string): void {
   const { disk } = drill.server(sid);
   for (const name of disk.durableFiles('log').keys()) {

@@ -19,7 +19,7 @@ export class Trace {
     this.#listener = listener;
   }
 
-  /** A word and up to three integers. */
+  /** Records an event name and up to three integers. */
   note(where: string, what: string, x = 0, y = 0, z = 0): void {
     this.#begin(where, what);
     this.#number(x);

@@ -24,19 +24,19 @@ interface Seat {
   client: SimClient | null;
   operations: Operations;
   inFlightCount: number;
-  /** Wants its session closed and asks for nothing more. */
+  /** The client is closing its session and issues no more requests. */
   isLeaving: boolean;
 }
 
 const REQUEST_BYTES_MAX = 1_048_575;
-/** How long a client process takes to come back. */
+/** The longest delay before a client process restarts. */
 const RESTART_US_MAX = 400_000;
-/** Requests that may wait for a session: more would only fail together. */
+/** The limit on requests waiting for a session. Any more would just fail with them. */
 const QUEUED_MAX = 2;
 
 export class Workload {
   readonly counts = { eventCount: 0, sessionCount: 0, expiredCount: 0 };
-  /** Changes of the ensemble that clients ask for among the rest; null for none. */
+  /** Generates the reconfigurations that clients mix into their requests; null for none. */
   changes: Changes | null = null;
   readonly #world: SimWorld;
   readonly #options: WorkloadOptions;
@@ -74,7 +74,7 @@ export class Workload {
     return this.#seats.flatMap(({ client }) => (client === null ? [] : [client]));
   }
 
-  /** Sessions that clients hold, as the checkers name them. */
+  /** The clients' sessions, in the key format of the checkers. */
   sessionKeys(): string[] {
     return this.clients.map(({ machine }) => sessionKey(machine.session.hi, machine.session.lo));
   }
@@ -90,7 +90,7 @@ export class Workload {
     );
   }
 
-  /** Requests that were made and not answered or given up. */
+  /** The number of requests that are neither answered nor abandoned. */
   get inFlightCount(): number {
     return this.#seats.reduce((sum, seat) => sum + seat.inFlightCount, 0);
   }
@@ -102,7 +102,7 @@ export class Workload {
     }
   }
 
-  /** From now on nothing new is asked for and no client leaves. */
+  /** Stops issuing requests and ending sessions. */
   stopAsking(): void {
     this.#isAsking = false;
   }
@@ -132,7 +132,7 @@ export class Workload {
     client.start();
   }
 
-  /** At most so many operations in a second from here on. */
+  /** Caps the rate of operations. */
   slowTo(operationsPerSecond: number): void {
     this.#operationsPerSecond = Math.min(this.#operationsPerSecond, operationsPerSecond);
   }

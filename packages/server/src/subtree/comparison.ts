@@ -60,7 +60,7 @@ export function hasNewReaders(acl: readonly Acl[], before: readonly Acl[]): bool
   return !isPublic(before) && readers(acl).some((reader) => !readers(before).includes(reader));
 }
 
-/** The order of entries means nothing. */
+/** Returns a comparison key that ignores the order of the entries. */
 export function aclKey(acl: readonly Acl[]): string {
   return JSON.stringify(acl.map(({ perms, scheme, id }) => [perms, scheme, id]).toSorted());
 }

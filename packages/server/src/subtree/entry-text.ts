@@ -24,7 +24,7 @@ export interface Entry {
 const KEY_LENGTH_MAX = 1000;
 const NOT_TEXT = /(?![\t\n\r])\p{Cc}|[\u2028\u2029\ufeff\ufffe\uffff]/u;
 const NOT_PLAIN = /[^\p{L}\p{N}_ ./@+=,:-]|^[^\p{L}\p{N}_/]|[ :]$|: |^(?:null|Null|NULL|)$/u;
-/** What editors or YAML's indentation rules would change in a block. */
+/** Matches text that editors or YAML's indentation rules would change in a block scalar. */
 const NOT_BLOCK = /\r|^\s|[ \t]\n|\n\n$|[ \t]$|\n\t/;
 const BINARY = '!!binary ';
 
@@ -84,7 +84,7 @@ export const ENTRY_START = /(?<=\n)(?=[^\s#:])/;
 const UNREAD = Symbol('not in the subset');
 const FIELDS = /^\n {2}data: ([^]*?)(?:\n {2}acl: (\[ .* \]))?(?:\n {2}kind: ([a-z]+(?: \d+)?))?$/;
 
-/** Null if any entry is written in another way; a YAML parser then has to read the text. */
+/** Returns null if any entry is outside the subset. The text then needs a full YAML parser. */
 export function readSubset(text: string): readonly Entry[] | null {
   const entries: Entry[] = [];
   let offset = 0;

@@ -23,7 +23,7 @@ const ENTRY_LENGTH_MAX = 1 << 28;
 interface Parent {
   readonly path: string;
   readonly counter: number;
-  /** Other children were deleted, or are ephemeral. */
+  /** The number of exported children, which excludes deleted and ephemeral ones. */
   writtenCount: number;
 }
 

@@ -29,7 +29,7 @@ export class PathIndex {
   readonly #pages: Uint32Array[] = [];
   #names = Buffer.allocUnsafe(1 << 16);
   #buckets = new Uint32Array(1 << 10);
-  /** Paths come in the order of a walk, so most have the parent of the last one. */
+  /** Caches the last parent. Paths arrive in traversal order, so most share it. */
   #last = { path: '', id: 0 };
 
   constructor() {

@@ -12,7 +12,7 @@ const MEMORY_BYTES = 4 << 20;
 
 export class Spool {
   size = 0;
-  /** The bytes after `#fileBytes`. No record is split between the file and this. */
+  /** The bytes after `#fileBytes`. No record is split between the file and this buffer. */
   readonly #tail = Buffer.allocUnsafe(MEMORY_BYTES);
   #fileBytes = 0;
   #fd = -1;

@@ -32,7 +32,7 @@ export class StoredTree implements TreeSource {
   }
 }
 
-/** Without its children. */
+/** Returns the znode at `ref`, without its children. */
 export function storedZnode(tree: DataTree, ref: number): Znode {
   const { nodes, acls } = tree;
   return {

@@ -35,20 +35,20 @@ export interface CopyOptions {
   readonly meanwhileAcl: readonly Acl[];
   /** Deletes znodes that exist only at the target. */
   readonly isMirror: boolean;
-  /** A source that a move has partly deleted is not refused. */
+  /** Accepts a source that a move has partly deleted. */
   readonly isHalfMoveAccepted?: boolean;
-  /** May throw to keep the znode at that path of the target as it is. */
+  /** Called before a target znode is changed. May throw to prevent the change. */
   readonly beforeChange?: (path: string, from: Znode, present: Znode) => void;
   /**
-   * For a move: brings the source up to date. It is then read after the target, and data is written
-   * at the version that was read, so that a copy that was suspended overwrites nothing newer.
+   * Syncs the source during a move. The source is then read after the target, and data writes are
+   * conditional on the version read, so that a suspended copy overwrites nothing newer.
    */
   readonly syncSource?: (() => Promise<unknown>) | undefined;
   /** Called for a protected znode that is open to everyone until its children are written. */
   readonly onOpen?: (path: string) => void;
   /** Throws unless these source znodes are the ones that were read, and none is being moved. */
   readonly confirm: (znodes: readonly ReadZnode[]) => Promise<void>;
-  /** The most that one sequence counter is raised by; null: none is raised. */
+  /** The maximum increase of one sequence counter; null leaves all counters unchanged. */
   readonly counterLimit: number | null;
   /** The client's limit; ZooKeeper's default if it is not given. */
   readonly requestBytesMax?: number | undefined;
@@ -82,11 +82,11 @@ interface Place {
   readonly isHeldBack: boolean;
   createdBelow: number;
   hasEphemeralBelow: boolean;
-  /** The source's children, once it is confirmed that no move has taken any of the others. */
+  /** The source's children, set after confirming that none is missing because of a move. */
   confirmed: ReadonlySet<string> | null;
 }
 
-/** A create is longer than a `setData`, so the largest data that servers take may not fit it. */
+/** A create has more overhead than a `setData`, so data near the servers' limit may not fit. */
 const CREATED_BYTES_MAX = 1_040_000;
 const REQUEST_BYTES_DEFAULT = 1_048_575;
 /** The header, two lengths and the version of a `setData`. */
@@ -122,7 +122,7 @@ export class TreeCopy {
       if (path === '' && lasting(source) === null) {
         throw new Error(`Cannot copy "${from.root}": it does not exist, or is ephemeral`);
       }
-      // The target may have the only copy of what has moved.
+      // The target may have the only copy of the znodes that were already moved.
       const replaces = !this.#options.isHalfMoveAccepted && (isMirror || present !== null);
       if (replaces && source?.children.includes(MOVING_NAME) === true) {
         throw new MovingError(pathAt(from.root, path));
@@ -218,7 +218,7 @@ export class TreeCopy {
     await this.#setData(this.#at(path), from.data, present.version);
   }
 
-  /** A restore must also succeed beside clients that keep writing to its target. */
+  /** A restore must succeed even while clients keep writing to its target. */
   #setData(path: string, data: Uint8Array | null, readVersion: number): Promise<void> {
     const { target, syncSource } = this.#options;
     const version = syncSource === undefined ? undefined : readVersion;

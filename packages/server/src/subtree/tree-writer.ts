@@ -11,7 +11,7 @@ import { pathAt } from './znode.ts';
 
 export type Change = CreateOp | DeleteOp | SetDataOp;
 
-/** Where a copy writes to. */
+/** The destination of a copy. */
 export interface TreeTarget {
   write(change: Change): Promise<void>;
   setAcl(path: string, acl: readonly Acl[]): Promise<void>;

@@ -8,11 +8,11 @@ import type { Subtree, TreeSource, Znode } from './znode.ts';
 
 export type Facts = Partial<Pick<Znode, 'data' | 'acl' | 'kind' | 'ttlMs' | 'counter'>>;
 
-/** Znodes by path; those above are there as well. */
+/** An in-memory tree of znodes by path. Ancestors are added implicitly. */
 export class PlainTree implements TreeSource {
   readonly #znodes = new Map<string, Znode & { readonly children: string[] }>();
   readonly hasSystemZnode = false;
-  /** How often it was asked. */
+  /** The number of calls to `read`. */
   readCount = 0;
 
   constructor(znodes: Readonly<Record<string, Facts>>) {
@@ -59,7 +59,7 @@ const NOTHING = {
   isDataOmitted: false,
 } as const;
 
-/** What a person would call the same: path, data, ACL, kind and counter of all that lasts. */
+/** Lists the path, data, ACL, kind and counter of each non-ephemeral znode, for comparisons. */
 export async function contentsOf(subtree: Subtree): Promise<readonly string[]> {
   const found: string[] = [];
   for await (const visit of walk([withoutSystemZnode(subtree)], everyChild)) {

@@ -22,7 +22,7 @@ describe('walk', () => {
         for (const path of [...Object.keys(one), ...Object.keys(other)]) {
           for (let at = path; at !== ''; at = at.slice(0, at.lastIndexOf('/'))) all.add(at);
         }
-        // As names compare, part by part.
+        // A sort key that compares paths component by component.
         const byParts = (path: string): string => path.replaceAll('/', '\0');
         const wanted = [...all].toSorted((a, b) => (byParts(a) < byParts(b) ? -1 : 1));
         assert.deepEqual(paths, wanted);

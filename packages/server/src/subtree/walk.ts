@@ -15,7 +15,7 @@ export interface Visit {
 
 interface Step {
   readonly path: string;
-  /** A bit for each tree that has it. */
+  /** A bit for each tree that contains the path. */
   readonly sides: number;
   /** Null until it was read. */
   found: readonly (Znode | null)[] | null;
@@ -37,8 +37,8 @@ const READ_MAX = 1024;
 const ROUND_BYTES = 4 << 20;
 
 /**
- * `childrenOf` returns the children to visit, in any order. With `beforeFirst`, the first subtree
- * is read after the others, and after that call.
+ * `childrenOf` returns the children to visit, in any order. If `beforeFirst` is given, each round
+ * reads the other subtrees, calls it, and then reads the first subtree.
  */
 export async function* walk(
   subtrees: readonly Subtree[],

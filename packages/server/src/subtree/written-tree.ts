@@ -34,7 +34,7 @@ export class WrittenTree implements TreeSource {
   readonly hasSystemZnode = false;
   readonly #index = new PathIndex();
   readonly #spool = new Spool();
-  /** It has the header of an export, which omits exactly the open ACLs. */
+  /** The file has an export header, so an ACL is omitted if and only if it is the open ACL. */
   isExport = false;
 
   get isEmpty(): boolean {
@@ -148,7 +148,10 @@ function kindOf(word: unknown): Facts {
   throw new Error(`the kind is "${String(word)}", expected persistent, container or "ttl ‹ms›"`);
 }
 
-/** For comparisons. A copy leaves an ACL that an export omits as it is, and so never opens one. */
+/**
+ * Fills in the open ACLs that an export omits, for comparisons. A copy instead leaves the target's
+ * ACL unchanged in that case, so it never removes protection.
+ */
 export function withOpenAcls(subtree: Subtree): Subtree {
   const { tree, root } = subtree;
   if (!(tree instanceof WrittenTree && tree.isExport)) return subtree;

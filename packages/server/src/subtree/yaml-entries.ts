@@ -8,10 +8,10 @@ import type { DocumentOptions, ParseOptions, SchemaOptions } from 'yaml';
 import { isMap, isScalar, parseDocument, type ScalarTag } from 'yaml';
 import { decodeBase64, ENTRY_START, type Entry, type Value } from './entry-text.ts';
 
-/** Throws with the line in which the character at `offset` is. */
+/** Throws an error that names the line containing `offset`. */
 export type Fail = (offset: number, reason: string) => never;
 
-/** The library's own tag skips whatever is not base64. */
+/** Replaces the library's binary tag, which silently skips invalid base64 characters. */
 const BINARY: ScalarTag = {
   tag: 'tag:yaml.org,2002:binary',
   default: false,

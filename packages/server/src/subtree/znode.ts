@@ -20,16 +20,16 @@ export interface Znode {
   readonly counter: number;
   readonly version: number;
   readonly mtimeMs: number;
-  /** Only on running servers. */
+  /** Set only for znodes read from running servers. */
   readonly czxid?: bigint;
-  /** Names. */
+  /** The names of the children. */
   readonly children: readonly string[];
   /** The export omits the data, so a copy leaves the target's data unchanged. */
   readonly isDataOmitted: boolean;
 }
 
 export interface TreeSource {
-  /** Its `/zookeeper` is that of an ensemble, not an application's. */
+  /** Whether `/zookeeper` is an ensemble's system znode rather than application data. */
   readonly hasSystemZnode: boolean;
   /** The approximate size of a read of the path, if it is known in advance. */
   bytesOf?(path: string): number;

@@ -6,7 +6,7 @@
 
 import { copyBytes } from '@zabra/protocol';
 
-/** A shorter list is encoded in a few microseconds. */
+/** Shorter lists are not cached, because they take only a few microseconds to encode. */
 export const CACHED_CHILDREN_MIN = 128;
 export const CHILD_LIST_BYTES_MAX = 16 * 1024 * 1024;
 /** The approximate overhead of the map entry and the array headers. */
@@ -35,7 +35,7 @@ export class ChildLists {
     this.keep(parent, copyBytes(buffer, start, end));
   }
 
-  /** A list that exceeds the whole cache is kept alone, so that its readers share one copy. */
+  /** A list larger than the cache evicts all others, so that its readers still share one copy. */
   keep(parent: number, list: Uint8Array): void {
     const bytes = list.length + ENTRY_BYTES;
     this.drop(parent);

@@ -16,7 +16,10 @@ import type { ZnodeRecords } from './znode-records.ts';
 const STEP_COUNT = 4096;
 /** Each child points to its parent, so a znode with more children than this is not moved. */
 const CHILDREN_MAX = 10_000;
-/** Of all slabs. The old records may be released only by the next pass, so memory grows first. */
+/**
+ * The fraction of slab memory that one pass may allocate for smaller records. The old records may
+ * not be released until the next pass, so memory use grows first.
+ */
 const RESIZED_PART = 1 / 32;
 
 export interface CompactionParts {
@@ -32,7 +35,7 @@ export class Compaction {
   readonly keptBytes: number;
   readonly #parts: CompactionParts;
   #part: number;
-  /** What this pass may still allocate for smaller records. */
+  /** The bytes that this pass may still allocate for smaller records. */
   #resizeBytes: number;
 
   constructor(parts: CompactionParts) {

@@ -100,8 +100,8 @@ export class DataTree {
   }
 
   /**
-   * The oldest zxid that a client write has left in the tree, whose last zxid is `zxid`; 0 if no
-   * client has written. The servers' own writes to /zookeeper/config do not count.
+   * The oldest zxid that a client write has left in the tree, or 0 if no client has written. `zxid`
+   * is the tree's last zxid. The servers' own writes to /zookeeper/config do not count.
    */
   writtenSince(zxid: number): number {
     const { nodes } = this;
@@ -111,7 +111,7 @@ export class DataTree {
       if (created > 0 && (since === 0 || created < since)) since = created;
     }
     if (since > 0) return since;
-    // All client znodes were deleted, or only built-in znodes changed. Not all of them record when.
+    // All client znodes were deleted, or only built-in ones changed. Some changes record no zxid.
     const isChanged = [ROOT_PATH, ZOOKEEPER_PATH, QUOTA_PATH].some((path) => {
       const ref = path === ROOT_PATH ? nodes.root : nodes.find(path);
       return ref !== 0 && nodes.pzxid(ref) + nodes.mzxid(ref) + nodes.aversion(ref) > 0;

@@ -8,7 +8,7 @@
 import { type Acl, ErrorCode, OPEN_ACL_UNSAFE, READ_ACL_UNSAFE } from '@zabra/protocol';
 
 export interface NaiveNode {
-  /** Null is not empty. */
+  /** Null data is distinct from empty data. */
   data: Uint8Array | null;
   acl: readonly Acl[];
   czxid: number;
@@ -17,7 +17,7 @@ export interface NaiveNode {
   ctimeMs: number;
   mtimeMs: number;
   version: number;
-  /** Stored: creations below. */
+  /** The stored cversion, which counts only creations of children. */
   cversion: number;
   aversion: number;
   ownerHi: number;
@@ -122,7 +122,7 @@ export class NaiveTree {
     return ErrorCode.OK;
   }
 
-  /** Names, in no order that means anything. */
+  /** Returns the children's names in no particular order. */
   children(path: string): string[] {
     const prefix = path === '/' ? '/' : `${path}/`;
     const below = [...this.nodes.keys()].filter((other) => other !== '/');
@@ -149,7 +149,7 @@ export class NaiveTree {
     return sum % UINT64_SPAN;
   }
 
-  /** Of paths and data, the root's path being empty. */
+  /** The total size of all paths and data. The root's path counts as empty. */
   contentBytes(): number {
     let sum = 0;
     for (const [path, { data }] of this.nodes) {

@@ -170,7 +170,7 @@ test('NodeStore distinguishes null data from empty data', () => {
 });
 
 test('NodeStore keeps a ref stable for data of any size, inline or external', () => {
-  // Around the ends of a block, of what lies behind the path, and of what has an extent.
+  // Sizes around the boundaries of a block, of inline data, and of data stored in an extent.
   const sizes = [0, 1, 15, 16, 17, 100, 4095, 4096, 4097, 4111, 4112, 4200, 70_000];
   for (const first of sizes) {
     const tree = newTree();

@@ -67,7 +67,7 @@ test('PathHash separates paths that collide under another seed', () => {
 });
 
 test('PathHash separates paths that would collide under any seed in a word-wise hash', () => {
-  // In a hash of four bytes a step these two are one, whatever the seed.
+  // With four bytes per step, these two inputs would collide for every seed.
   const a = Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 8);
   const b = Uint8Array.of(1, 2, 3, 4 ^ 0x80, 5, 6, 7 ^ 0x01, 8 ^ 0x80);
   const prng = new Prng(1);

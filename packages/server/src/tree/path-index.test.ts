@@ -8,7 +8,7 @@ import { PathIndex } from './path-index.ts';
 
 const encoder = new TextEncoder();
 
-/** Paths by ref - 1, each found by its text. */
+/** Stores paths as strings, indexed by ref - 1. */
 class TextHolder {
   readonly paths: string[] = [];
 

@@ -21,7 +21,7 @@ function create(tree: DataTree, path: string): void {
   assert.equal(tree.createNode(path, DATA, 0, 40, OPEN_ACL_UNSAFE, 0, 0, -1, 1, 1), 0);
 }
 
-/** Paths that the reader shows, at most `countMax` of them, but those built in. */
+/** Reads up to `countMax` paths, excluding the built-in znodes. */
 function read(reader: TreeReader, countMax = 1000): string[] {
   const w = new JuteWriter();
   const paths: string[] = [];
@@ -43,7 +43,7 @@ test('TreeReader continues if its next znode is new and gets deleted', () => {
   const second = tree.openReader();
   assert.deepEqual(read(reader, 2), ['/a', '/m']);
   create(tree, '/b');
-  // The reader came to the end of the children that it knows, and stands on the new one.
+  // The reader has passed all children in its snapshot, and its cursor is on the new one.
   reader.next(new JuteWriter(), 0);
   tree.deleteNode('/b', 2);
   create(tree, '/a/c');
@@ -137,7 +137,7 @@ test('Copies retained by many changes are freed gradually during later changes',
     left = tree.nodes.retention.retiredCount;
   }
   for (let number = 0; number < 5000; number++) create(tree, `/p/${number}`);
-  // Small slabs that were released come back as one of full size.
+  // The released small slabs are replaced by one full-size slab.
   assert.ok(tree.bytes <= bytes + 256 * 1024);
 });
 

@@ -130,8 +130,8 @@ export class Slabs {
   }
 
   /**
-   * Marks the emptiest slabs as draining, as many as the free blocks of the others can take in.
-   * Returns their size: that much is released once the owner has moved their blocks.
+   * Marks the emptiest slabs as draining, as long as their blocks fit into the other slabs. Returns
+   * their total size, which is released once the owner has moved their blocks.
    */
   beginDraining(): number {
     let bytes = 0;

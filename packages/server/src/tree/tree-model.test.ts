@@ -39,7 +39,7 @@ const OWNERS: readonly (readonly [number, number])[] = [
 ];
 const SIZES = [-1, 0, 3, 20, 100, 400, 4096, 4100, 5000];
 
-/** One step: what it does, and a few numbers that it takes what it needs from. */
+/** One operation, with a set of arguments from which each kind uses those that it needs. */
 interface Step {
   readonly kind: string;
   readonly path: string;
@@ -70,7 +70,7 @@ function stepOf(kinds: readonly string[]): fc.Arbitrary<Step> {
 const CHANGES = ['create', 'create', 'create', 'create', 'delete', 'delete', 'set', 'set', 'acl'];
 const RARE = ['raise', 'quota', 'config'];
 
-/** Both trees, changed alike. */
+/** Applies the same changes to a `DataTree` and a `NaiveTree`. */
 class Pair {
   readonly tree: DataTree;
   readonly naive = new NaiveTree();
@@ -82,7 +82,7 @@ class Pair {
 
   apply(step: Step): void {
     const { tree, naive } = this;
-    // Now and then a transaction comes again, as in a replay.
+    // Occasionally reuse an earlier zxid, as in a replay.
     this.#zxid += step.number === 0 ? -2 : 1;
     const zxid = this.#zxid;
     const bytes = Uint8Array.from({ length: Math.max(step.size, 0) + 4 }, () => zxid & 0xff);
@@ -199,7 +199,7 @@ test('DataTree equals NaiveTree after any changes', () => {
   );
 });
 
-/** A reader, what it must show, and what it has shown. */
+/** A reader with its expected output and its actual output so far. */
 interface Reading {
   readonly reader: TreeReader;
   readonly wanted: Map<string, NaiveNode>;
@@ -375,7 +375,7 @@ function writeWhile(
   return w.toBytes();
 }
 
-/** With bytes behind the body, which the loader must leave. */
+/** Appends extra bytes after the body, which the loader must not consume. */
 function loadInPieces(tree: DataTree, body: Uint8Array, cuts: readonly number[]): SessionTable {
   const sessions = new SessionTable();
   sessions.put(9, 9, 9);
@@ -385,7 +385,7 @@ function loadInPieces(tree: DataTree, body: Uint8Array, cuts: readonly number[])
   let position = 0;
   for (let round = 0; !loader.ended; round++) {
     const end = Math.min(position + (cuts[round % cuts.length] as number), bytes.length);
-    // A piece of its own, gone after the call: the loader must not rely on it.
+    // Pass a temporary copy: the loader must not use the buffer after the call.
     const piece = bytes.slice(position, end);
     const consumed = loader.push(piece, 0, piece.length);
     piece.fill(0xee);

@@ -62,7 +62,7 @@ export class WatchReport {
     }
   }
 
-  /** Whether the watcher has any watch. */
+  /** Whether the watcher has any watch in the data table. */
   isWatcher(watcherId: number): boolean {
     return this.#entries.get(watcherId)?.edges.some((edge) => this.#isData(edge)) ?? false;
   }

@@ -149,7 +149,7 @@ test('WatchTable stores and frees paths of any length', () => {
 
 test('WatchTable uses at most 40 bytes per watch in addition to the path', () => {
   const table = new WatchTable();
-  // So many that the slabs are nearly full, and with ten watchers again.
+  // Chosen so that the slabs are nearly full, both with one watcher and with ten.
   const count = 32_700;
   const pathOf = (number: number) =>
     `/services/${'n'.repeat(number % 16)}${String(number).padStart(13, '0')}`;

@@ -42,7 +42,7 @@ export class WatchTable {
   #childWatchCount = 0;
   #recursiveCount = 0;
   /**
-   * The lengths of the paths that had a recursive watch since there last was none. Only ancestors
+   * The lengths of the paths watched recursively since `#recursiveCount` was last 0. Only ancestors
    * of such a length are looked up, because hashing every ancestor of a deep path is quadratic.
    */
   readonly #recursiveLengths = new Set<number>();

@@ -18,7 +18,7 @@ test('WatcherEdges finds every edge by its path while others are added and remov
       for (let number = 0; number <= 120; number++) {
         const bytes = encoder.encode(`/${number}`);
         const path = records.findOrAdd(bytes, 0, bytes.length);
-        // Every second path has a first watcher already: this one's edges are of both kinds.
+        // Every second path already has a watcher, so the tested watcher gets both kinds of edge.
         if (number % 2 === 0) records.addEdge(path, 1, 1);
         paths.push(path);
       }
@@ -46,7 +46,7 @@ test('WatcherEdges finds every edge by its path while others are added and remov
   );
 });
 
-/** Counts how often an edge is looked at. */
+/** Counts the accesses to edges. */
 class CountingRecords extends WatchRecords {
   looks = 0;
 

@@ -173,7 +173,7 @@ export class ZnodeRecords implements PathHolder {
       this.#place(ref, data, dataStart, dataLength, CRC_UNKNOWN);
       return ref;
     }
-    // The usual case, which decides how fast a snapshot loads: path and data are one range.
+    // Fast path, which dominates snapshot loading: the path and the data are contiguous.
     const dataAt = start + pathBytes;
     view.setInt32(offset + DATA_LENGTH, dataLength);
     copyWords(view, dataAt, this.#viewOf(data), dataStart, dataLength);

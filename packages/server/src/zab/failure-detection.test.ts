@@ -13,10 +13,10 @@ import { bytesOf, type ScriptLink } from './script-host.test-kit.ts';
 
 const z = makeZxid;
 const DETECTION_MS = 600;
-/** From a silence that is long enough to the turn that sees it. */
+/** The delay between the timeout and the turn that detects it. */
 const NOTICE_MS = 40;
 
-/** A leader with one established learner of our own kind, at 1000 ms; tick 2 s, syncLimit 5. */
+/** A leader with one established Zabra learner, at 1000 ms; tick 2 s, syncLimit 5. */
 function leaderFixture(detectionMs = DETECTION_MS): { fixture: LeaderFixture; two: ScriptLink } {
   const fixture = new LeaderFixture();
   fixture.host.limits.tickTimeMs = 2000;
@@ -32,7 +32,7 @@ function turn(fixture: LeaderFixture, ms: number): void {
   fixture.after(ms);
 }
 
-/** In turns of 20 ms. */
+/** Advances time in turns of 20 ms. */
 function pass(fixture: LeaderFixture, ms: number): void {
   for (let passed = 0; passed < ms; passed += 20) turn(fixture, 20);
 }

@@ -31,7 +31,7 @@ function hex(text: string): string {
 }
 
 const DECLARATION = '5a414252 00000008';
-/** Behind a notification, where no configuration waits and no client has written. */
+/** The bytes appended to a notification, with no pending configuration and no client writes. */
 const TAIL = hex(`${DECLARATION} | 00000000 | ${'0000000000000000'.repeat(3)}`);
 
 const FOUR_TEXT = [

@@ -8,17 +8,15 @@
  */
 
 /**
- * The longest gap between two replies that is not a loss, ms. Only Zabra members are measured, and
- * they reply several times as often.
+ * The longest gap between two replies that does not count as a stall, in ms. Only Zabra members are
+ * measured, and they reply several times as often.
  */
 const REST_MS = 500;
 
 export class Hearing {
-  /** The time lost before the last reply, in ms. */
+  /** The total stall time before the last reply, in ms. */
   #lostMs = 0;
-  /**
-   * The time of the last reply; -1 before the first and after a disconnect, when no time is lost.
-   */
+  /** The time of the last reply; -1 before the first and after a disconnect (no stall counts). */
   #heardMs = -1;
 
   onHeard(ranMs: number): void {
@@ -30,7 +28,7 @@ export class Hearing {
     this.#heardMs = -1;
   }
 
-  /** The total lost time, including the current delay. */
+  /** The total stall time, including the current delay. */
   lostMs(ranMs: number): number {
     if (this.#heardMs < 0) return this.#lostMs;
     return this.#lostMs + Math.max(0, ranMs - this.#heardMs - REST_MS);

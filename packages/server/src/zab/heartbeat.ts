@@ -17,7 +17,7 @@
 import type { MemberPace } from './member-pace.ts';
 
 export const FLOOR_BYTES = 4;
-/** The delay between the end of a silence and the turn that notices it, in ms. */
+/** The delay between the timeout and the turn that detects it, in ms. */
 const NOTICE_MS = 40;
 
 export class Heartbeat {

@@ -6,14 +6,14 @@
  */
 
 const SIDS = 256;
-/** Added by a recovery that may have lost transactions. Times stay below it for five centuries. */
+/** Flags an ID from a possibly lossy recovery. Time-based IDs stay below it for five centuries. */
 const RECOVERED = 2 ** 52;
 
 export function newHistoryId(wallMs: number, sid: number): number {
   return wallMs * SIDS + (sid % SIDS);
 }
 
-/** Files without an id, such as Apache's, may hold what this history has lost. */
+/** Flagged, because files without an ID, such as Apache's, may hold the lost transactions. */
 export function recoveredHistoryId(wallMs: number, sid: number): number {
   return RECOVERED + newHistoryId(wallMs, sid);
 }

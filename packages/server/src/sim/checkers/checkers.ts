@@ -130,8 +130,8 @@ export class Checkers {
   }
 
   /**
-   * A server uses a configuration, which must be committed. This may be the first evidence of the
-   * commit: a leader that the configuration removes stops serving and reports it in an election.
+   * Checks that a configuration in use is committed. This may be the first evidence of the commit:
+   * a leader removed by the configuration stops serving, and reports it in an election.
    */
   #onClaimed(sid: number, version: number): void {
     if (counterOf(version) > 0) {
@@ -142,8 +142,8 @@ export class Checkers {
 
   #onApplied(sid: number, status: PeerStatus): void {
     const { lastProcessedZxid, digest, serving, keepsClients, role, phase } = status;
-    // State shown to clients must be committed, even between two terms. Kept clients see nothing
-    // from the next leader until it serves.
+    // State visible to clients must be committed, even between two terms. Clients that stay
+    // connected see nothing from the next leader until it serves.
     const isShown = serving || (keepsClients && phase !== 'synchronization');
     if (!isShown) {
       this.#onServiceEnded(sid);

@@ -14,21 +14,21 @@ const TEXT = 'The version of a new configuration is the zxid of its reconfigurat
 const COMMITTED = 'No server uses a configuration that was not committed';
 
 export interface Configuration {
-  /** 0 for the first. */
+  /** The zxid of the reconfiguration; 0 for the initial configuration. */
   readonly zxid: number;
   readonly text: string;
   /** Maps each sid to the rest of its server line. */
   readonly members: ReadonlyMap<number, string>;
   readonly voters: ReadonlySet<number>;
-  /** Empty for majorities. */
+  /** Hierarchical quorum groups; empty for majority quorums. */
   readonly groups: readonly (readonly number[])[];
   readonly weights: ReadonlyMap<number, number>;
 }
 
 export class Configurations {
-  /** Ascending. */
+  /** Committed configurations in zxid order. */
   readonly #committed: Configuration[];
-  /** Every one that was ever proposed. */
+  /** Every configuration ever proposed, by zxid. */
   readonly #seen = new Map<number, Configuration>();
 
   constructor(firstText: string) {
@@ -74,7 +74,7 @@ export class Configurations {
     return isQuorumOf(this.latest, has);
   }
 
-  /** A reconfiguration needs the one before it as well. */
+  /** The configurations that apply at `zxid`. A reconfiguration needs both the old and the new. */
   #inForce(zxid: number): Configuration[] {
     const past = this.#committed.filter((one) => one.zxid <= zxid);
     // An uncommitted configuration belongs to the current epoch, which has only one leader.

@@ -48,7 +48,7 @@ class Bench {
     this.clock.runUntil(this.clock.nowUs + 1_000_000);
   }
 
-  /** A log file of those transactions. */
+  /** Writes a log file that contains the given transactions. */
   log(sid: number, ...zxids: readonly number[]): void {
     const w = new JuteWriter();
     w.raw(new Uint8Array(16), 0, 16);

@@ -74,8 +74,8 @@ export class Durability {
   }
 
   /**
-   * Its files were damaged. The checkers still see what it had written: from now on it may claim
-   * more than that, because it cannot know, but never less.
+   * Marks a server's files as damaged. The checkers still see the original contents. The server
+   * cannot know what it lost, so it may claim more than it had written, but never less.
    */
   onDamaged(sid: number): void {
     this.#damaged.add(sid);
@@ -85,7 +85,7 @@ export class Durability {
     return this.#damaged.has(sid);
   }
 
-  /** It serves clients, so it has everything. */
+  /** A server that serves clients has regained any data that it lost. */
   onServing(sid: number): void {
     this.#holding(sid).lost = null;
   }
@@ -96,8 +96,8 @@ export class Durability {
   }
 
   /**
-   * True if, without this volume, the empty members could have committed something that all others
-   * lack, as far as the others can tell. No leader could then be elected (ADR 25).
+   * True if losing this volume would make the empty members a quorum. The other members could not
+   * rule out that they lack committed data, so no leader could be elected (ADR 25).
    */
   isNeeded(sid: number): boolean {
     const lacks = (other: number): boolean => other === sid || this.history(other).isEmpty;
@@ -128,7 +128,7 @@ export class Durability {
     expectThat(this.#isOnQuorum(zxid, holders), QUORUM, found);
   }
 
-  /** A server leads and serves; `life` tells its processes apart. */
+  /** Called when a server serves as leader. `life` identifies its process across restarts. */
   onLeading(sid: number, life: number, epoch: number): void {
     const leader = `server ${sid} (process ${life})`;
     const known = this.#leaderByEpoch.get(epoch);

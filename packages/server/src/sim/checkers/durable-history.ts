@@ -25,8 +25,8 @@ const END_MARKER = 0x42;
 const ZXID_OFFSET = 12;
 
 /**
- * Sees each transaction once for each time that it becomes durable, with the zxid of the one before
- * it on the same disk; that may be the base of a snapshot, or 0.
+ * Called each time a transaction becomes durable, with the preceding zxid on the same disk. The
+ * preceding zxid may be that of a snapshot, or 0.
  */
 export type OnEntry = (
   buffer: Uint8Array,
@@ -54,9 +54,9 @@ export class DurableHistory {
   readonly #disk: SimDisk;
   readonly #onEntry: OnEntry;
   readonly #logs = new Map<string, LogFile>();
-  /** All zxids of all log files, ascending; null when it has to be put together again. */
+  /** All zxids of all log files, ascending; null when the list must be rebuilt. */
   #zxids: number[] | null = [];
-  /** The same as a set, for asking. */
+  /** The same zxids as a set, for lookups. */
   #zxidSet = new Set<number>();
 
   constructor(disk: SimDisk, onEntry: OnEntry) {
@@ -64,18 +64,18 @@ export class DurableHistory {
     this.#onEntry = onEntry;
   }
 
-  /** It has received nothing from a leader and has no epoch of its own. */
+  /** True if the server has received nothing from a leader and has no current epoch. */
   get isEmpty(): boolean {
     return this.lastZxid <= 0 && this.currentEpoch === 0;
   }
 
-  /** The newest zxid that recovery would come to. */
+  /** The last zxid that recovery would reach. */
   get lastZxid(): number {
     if (this.#intent !== null) return this.#intent.zxid;
     return Math.max(this.snapshotZxid, this.zxids.at(-1) ?? 0);
   }
 
-  /** The newest transaction that it may have acknowledged from its log. */
+  /** The newest logged transaction that the server may have acknowledged. */
   get lastLoggedZxid(): number {
     return Math.min(this.#intent?.zxid ?? Infinity, this.zxids.at(-1) ?? 0);
   }
@@ -103,7 +103,7 @@ export class DurableHistory {
     return this.#zxids;
   }
 
-  /** Whether recovery would bring that transaction back. */
+  /** Whether recovery would restore the transaction. */
   has(zxid: number): boolean {
     const intent = this.#intent;
     if (intent !== null && zxid > intent.zxid) return false;
@@ -199,7 +199,7 @@ export class DurableHistory {
     log.zxids.push(zxid);
     log.endBytes = end;
     this.#zxidSet.add(zxid);
-    // The newest file grows, which is nearly always what happens.
+    // Fast path: the entry was appended to the newest file.
     if (this.#zxids !== null && zxid > (this.#zxids.at(-1) ?? -1)) this.#zxids.push(zxid);
     else this.#zxids = null;
   }
@@ -221,7 +221,7 @@ export function durableReader(disk: SimDisk): DiskReader {
   };
 }
 
-/** Where the durable entries of a log file up to that zxid end; 0 if there is none. */
+/** The end offset of the file's durable entries up to `zxid`; 0 if there are none. */
 export function logBytesUpTo(file: DiskFile, zxid: number): number {
   const content = file.durableContent();
   const view = new DataView(content.buffer, content.byteOffset, content.byteLength);
@@ -237,7 +237,7 @@ function zxidAt(view: DataView, entryStart: number): number {
   return view.getUint32(at) * 0x100000000 + view.getUint32(at + 4);
 }
 
-/** The offset after the entry that begins there; -1 if the entry is incomplete. */
+/** The offset after the entry at `start`; -1 if the entry is incomplete. */
 function entryEnd(content: Uint8Array, view: DataView, start: number): number {
   const payload = start + CHECKSUM_BYTES + LENGTH_BYTES;
   if (payload > content.length) return -1;

@@ -21,7 +21,7 @@ import { expectThat } from './violation.ts';
 
 const PROPERTY = 'A member votes for itself with the epoch and zxid on its disk';
 
-/** A server says that the configuration of that version is committed. */
+/** Called when a server reports a configuration version as committed. */
 export type OnClaimed = (sid: number, version: number) => void;
 
 /** One direction of an election connection. */
@@ -39,7 +39,7 @@ export class ElectionWire {
   readonly #isBare = new Set<number>();
   readonly #wasDamaged: (sid: number) => boolean;
 
-  /** What a damaged member claims is checked where it counts, on the quorum port. */
+  /** The claims of a damaged member are checked on the quorum port, where they take effect. */
   constructor(onClaimed: OnClaimed, wasDamaged: (sid: number) => boolean = () => false) {
     this.#wasDamaged = wasDamaged;
     this.#onClaimed = onClaimed;
@@ -50,14 +50,14 @@ export class ElectionWire {
     this.onDisk(sid, history);
   }
 
-  /** Its disk has changed. */
+  /** Records a new state of the server's disk. */
   onDisk(sid: number, { currentEpoch, lastZxid }: DurableHistory): void {
     if (lastZxid <= 0) this.#isBare.add(sid);
     else this.#isBare.delete(sid);
     this.#states.get(sid)?.add(`${currentEpoch}/${lastZxid}`);
   }
 
-  /** Bytes leave on a connection to an election port. */
+  /** Called for bytes sent on an election connection. */
   onSent(from: Endpoint, sid: number, bytes: Uint8Array): void {
     let ear = this.#ears.get(from);
     if (ear === undefined) {
@@ -91,7 +91,7 @@ export class ElectionWire {
     if (vote === null || vote.state !== ServerState.LOOKING || vote.leader !== sid) return;
     if (this.#wasDamaged(sid)) return;
     const { peerEpoch, zxid } = vote;
-    // An epoch without a transaction is given up for a member that has data.
+    // A member without transactions may discard its epoch in favor of a member that has data.
     if (peerEpoch === 0 && zxid === 0 && this.#isBare.has(sid)) return;
     expectThat(
       this.#states.get(sid)?.has(`${peerEpoch}/${zxid}`) ?? false,

@@ -37,7 +37,7 @@ import { checkWrite } from './write-checker.ts';
 /** A client's request, waiting to be matched with a committed transaction. */
 export interface IssuedRequest {
   readonly request: Request;
-  /** The newest zxid that any client had seen when this was asked for. */
+  /** The newest zxid that any client had seen when the request was issued. */
   readonly seenZxid: number;
   /** Its position among its client's requests. */
   readonly place: number;
@@ -71,7 +71,7 @@ export class Ledger {
   /** Ascending zxids, and the tree's digest after each. */
   readonly #committed: number[] = [0];
   readonly #digests: number[];
-  /** For the first transaction of an epoch the one before it, where a log has shown it. */
+  /** Maps the first zxid of an epoch to its predecessor, if a log has revealed it. */
   readonly #previous = new Map<number, number>();
   /** Session and cxid of every committed write. */
   readonly #met = new Set<string>();
@@ -118,7 +118,7 @@ export class Ledger {
     this.#lastTurns.set(sid, history);
   }
 
-  /** A client was shown that zxid; true when it is committed, or was in a last turn of service. */
+  /** Called when a client sees `zxid`. True if committed, counting servers' last serving turns. */
   onShown(zxid: number): boolean {
     for (const [sid, history] of this.#lastTurns) {
       if (zxid > this.lastCommittedZxid && history.has(zxid)) this.onApplied(sid, zxid, history);
@@ -157,7 +157,7 @@ export class Ledger {
   onApplied(sid: number, zxid: number, history: DurableHistory): void {
     if (zxid <= this.lastCommittedZxid) return;
     const epochStart = makeZxid(epochOf(zxid), 0);
-    // What a new leader inherits is on its disk; what it adds follows one by one.
+    // Commit the inherited history found on disk, then the new epoch's zxids in sequence.
     if (this.lastCommittedZxid < epochStart) {
       const past = this.#pastOf(history.lastZxidBefore(epochStart));
       for (const inherited of past) this.#commit(sid, inherited);
@@ -179,7 +179,7 @@ export class Ledger {
     return past.reverse();
   }
 
-  /** A serving server says that its state at that zxid has that digest. */
+  /** Checks the digest that a serving server reports for its state at `zxid`. */
   checkDigest(sid: number, zxid: number, digest: string): void {
     const wanted = (this.#digests[this.#indexUpTo(zxid)] as number).toString(16);
     expectThat(

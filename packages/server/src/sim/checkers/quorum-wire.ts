@@ -50,7 +50,7 @@ class Conversation {
   heldZxid = 0;
   lastProposed = 0;
   lastCommitted = 0;
-  /** What the learner must have on disk before it acknowledges NEWLEADER. */
+  /** The zxid that the learner must have on disk before it acknowledges NEWLEADER. */
   baseZxid = 0;
   newLeaderSaid = false;
   newLeaderAcked = false;
@@ -63,7 +63,7 @@ class Conversation {
   }
 }
 
-/** One direction of it. */
+/** One direction of a quorum connection. */
 class Ear {
   readonly #reader: QuorumPacketReader;
   #snap: SnapSkipper | null = null;
@@ -105,7 +105,7 @@ export class QuorumWire {
     this.#durability = durability;
   }
 
-  /** Bytes leave on a connection to a quorum port. */
+  /** Called for bytes sent on a quorum connection. */
   onSent(from: Endpoint, sidOf: (host: string) => number, bytes: Uint8Array): void {
     let ear = this.#ears.get(from);
     if (ear === undefined) {
@@ -141,7 +141,7 @@ export class QuorumWire {
         c.heldZxid = zxid;
         const epoch = readAckEpochData(new JuteReader().reset(buffer, start, end));
         if (wasDamaged) {
-          // With epoch -1 it does not count for the leader's quorum.
+          // An ACKEPOCH with epoch -1 does not count toward the leader's quorum.
           const isEnough = epoch === -1 || c.isObserver || zxid >= history.lastLoggedZxid;
           expectThat(
             isEnough,
@@ -154,7 +154,7 @@ export class QuorumWire {
         const { lastZxid } = history;
         const held = () => `${where()}, its disk ends at ${zxidToHex(lastZxid)}`;
         expectThat(zxid === 0 || zxid === lastZxid, SPEAK, held);
-        // What was never committed is given up for a member that has data.
+        // A learner may discard a never-committed history in favor of a member that has data.
         const isGivenUp = epoch === 0 && this.#ledger.committedUpTo(Math.max(lastZxid, 0)) === 0;
         const isTrue = epoch === -1 || epoch === history.currentEpoch || isGivenUp;
         expectThat(
@@ -237,7 +237,7 @@ export class QuorumWire {
     }
   }
 
-  /** `start`: where its transaction begins. */
+  /** `start` is the offset of the transaction in the packet's buffer. */
   #onProposal(c: Conversation, packet: Packet, start: number, where: () => string): void {
     const { zxid, buffer, end } = packet;
     this.#ledger.onSeen(buffer, start, end);
@@ -247,7 +247,7 @@ export class QuorumWire {
     c.lastProposed = zxid;
   }
 
-  /** Released learners of Apache fail at a transaction between NEWLEADER and UPTODATE (S7). */
+  /** Released Apache learners fail on a transaction between NEWLEADER and UPTODATE (S7). */
   #expectUpToDate(c: Conversation, where: () => string): void {
     expectThat(!c.newLeaderSaid || c.upToDateSaid, ORDER, () => `${where()} before UPTODATE`);
   }

@@ -20,7 +20,7 @@ import { expectThat } from './violation.ts';
 
 const PROPERTY = 'A reconfiguration makes exactly the requested change';
 
-/** Refusals: another is in progress; the new voters are missing or not synced; no session. */
+/** Valid refusals: a reconfig is in progress, new voters are missing or unsynced, or no session. */
 const REFUSALS: readonly number[] = [
   ErrorCode.RECONFIGINPROGRESS,
   ErrorCode.NEWCONFIGNOQUORUM,

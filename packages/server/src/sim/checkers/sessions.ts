@@ -91,7 +91,7 @@ export class Sessions {
   readonly #bySession = new Map<string, Record>();
   /** The newest zxid that any client has seen. */
   #seenZxid = 0;
-  /** Replies that a server gave. */
+  /** The number of replies received from servers. */
   replyCount = 0;
   successCount = 0;
   /** Replies from servers in read-only mode. */
@@ -186,7 +186,7 @@ export class Sessions {
     }
     this.replyCount++;
     if (request.code === ErrorCode.OK) this.successCount++;
-    // While it is open: its transaction may be known from this reply alone.
+    // The request must still be open here: this reply may be the only evidence of its commit.
     this.#onState(record, request);
     record.open.delete(request);
     if (record.isReadOnly) this.readOnlyReplyCount++;
@@ -207,7 +207,7 @@ export class Sessions {
     return this.#records.get(client) as Record;
   }
 
-  /** The zxid of a reply: what its client knows of from now on. */
+  /** Checks the zxid of a reply, and records it as the client's last seen zxid. */
   #onState(record: Record, request: Request): void {
     const { zxid } = request;
     const where = () => `${record.name}: ${describe(request)} at ${zxidToHex(zxid)}`;
@@ -215,10 +215,10 @@ export class Sessions {
     // State seen only on read-only servers may have been lost with its epoch.
     const seenZxid = isReadOnly ? lastZxid : this.#ledger.committedUpTo(lastZxid);
     expectThat(zxid >= seenZxid, MONOTONE, () => `${where()} after ${zxidToHex(lastZxid)}`);
-    // Without a leader nobody knows whether what stands in a log will be committed.
+    // A read-only server has no leader, so its logged transactions may never be committed.
     const isKnown = record.isReadOnly || counterOf(zxid) === 0 || this.#ledger.onShown(zxid);
     expectThat(isKnown, KNOWN_STATE, where);
-    // The start of an epoch is no transaction, and another server may not show it.
+    // An epoch's start zxid is not a transaction, and another server may not report it.
     record.lastZxid = counterOf(zxid) === 0 ? this.#ledger.committedUpTo(zxid) : zxid;
     if (zxid > this.#seenZxid) this.#seenZxid = this.#ledger.committedUpTo(zxid);
     record.watches.onReply(record.name, zxid);
@@ -267,7 +267,7 @@ export class Sessions {
   #checkRead(record: Record, request: Request): void {
     const { path, zxid, code } = request;
     const where = () => `${record.name}: ${describe(request)} at ${zxidToHex(zxid)}`;
-    // A session that is closing may be refused anything.
+    // Any request of a closing session may be refused.
     if (code === ErrorCode.SESSIONEXPIRED) return;
     if (request instanceof SyncRequest) {
       expectThat(code === ErrorCode.OK && request.reply === path, READ, where);
@@ -321,12 +321,12 @@ export class Sessions {
   }
 }
 
-/** The client failed it locally. A server without a history also answers at zxid 0. */
+/** True if the client failed the request locally. An empty server also replies with zxid 0. */
 function isUnanswered({ zxid, code }: Request): boolean {
   return zxid === 0 && UNANSWERED.includes(code);
 }
 
-/** Only the session's own server knows why it gets no ephemeral; the leader does not. */
+/** A local session was refused an ephemeral. Its server knows why; the leader sees no session. */
 function isOfLocal(request: Request, txn: Txn): boolean {
   const isRefused = request.code === ErrorCode.EPHEMERALONLOCALSESSION;
   return isRefused && wantsEphemeral(request) && txn.err === ErrorCode.SESSIONEXPIRED;

@@ -7,7 +7,7 @@
 
 import type { Acl, StatPersisted } from '@zabra/protocol';
 
-/** A znode at one moment; never changed, a change makes a new one. */
+/** An immutable version of a znode. Each change creates a new version. */
 export interface ModelNode {
   readonly data: Uint8Array | null;
   readonly acl: readonly Acl[];
@@ -34,7 +34,7 @@ interface Trigger {
   readonly kind: TriggerKind;
 }
 
-/** Everything about one path; ascending by zxid. */
+/** The versions and watch triggers of one path, in zxid order. */
 class PathHistory {
   readonly versions: Version[] = [];
   readonly triggers: Trigger[] = [];

@@ -1,4 +1,4 @@
-/** The model of the state: known digests, the effects of transactions, and what it refuses. */
+/** Tests the reference model: known digests, the effects of transactions, and invalid ones. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

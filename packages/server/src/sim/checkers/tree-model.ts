@@ -37,7 +37,7 @@ export class TreeModel {
   readonly sessions = new Map<string, number>();
   /** Session key to the paths of its ephemerals. */
   readonly #ephemerals = new Map<string, Set<string>>();
-  /** Sum of the digests of all znodes; exact, for a sum of so many 32-bit words is small. */
+  /** The sum of all znode digests. With so few 32-bit terms, a double holds it exactly. */
   digest = 0;
   /** The leader of this epoch has diverged, so its digests are wrong; -1: none has. */
   divergedEpoch = -1;
@@ -58,7 +58,7 @@ export class TreeModel {
     return this.history.get(path === '' ? '/' : path);
   }
 
-  /** Whether it was a global session that has been closed. */
+  /** Whether `session` is a global session that has been closed. */
   hasClosed(session: string): boolean {
     return this.#closed.has(session);
   }
@@ -67,7 +67,7 @@ export class TreeModel {
     return this.#ephemerals.get(session) ?? new Set();
   }
 
-  /** Applies it; returns the stat after each of its operations, null where none is left. */
+  /** Applies the transaction. Returns the stat after each operation, or null if there is none. */
   apply(txn: Txn): (Stat | null)[] {
     const { zxid } = txn;
     const stats = txn.ops.map((op) => {
@@ -239,7 +239,7 @@ export class TreeModel {
   }
 }
 
-/** As a client sees it; null for no znode. */
+/** Returns the Stat that a client sees, or null for a missing znode. */
 export function clientStat(node: ModelNode | null): Stat | null {
   if (node === null) return null;
   const { stat, numChildren, data } = node;

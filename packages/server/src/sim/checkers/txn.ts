@@ -61,7 +61,7 @@ export interface Txn {
   readonly err: number;
   /** For a failed multi the code of each operation, else empty. */
   readonly errs: readonly number[];
-  /** The tree's digest after it, as in `TreeModel.digest`; null if it carries none. */
+  /** The tree digest after the transaction, as in `TreeModel.digest`; null if it carries none. */
   readonly digest: number | null;
   readonly bytes: Uint8Array;
 }

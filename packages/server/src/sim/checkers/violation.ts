@@ -6,7 +6,7 @@
 
 export class Violation extends Error {
   override readonly name = 'Violation';
-  /** The property, in words that name it in documents and tests. */
+  /** The name of the property, as used in documents and tests. */
   readonly property: string;
 
   constructor(property: string, found: string) {

@@ -35,7 +35,7 @@ export class ModelWatch implements Watcher {
   readonly path: string;
   /** Null until the reply that sets it. */
   kind: WatchKindName | null = null;
-  /** The state that its client saw when it was set; Infinity while that is not known again. */
+  /** The zxid at which the watch was set; Infinity while it is unknown after a reconnect. */
   armedZxid = 0;
   /** Set on an earlier connection. */
   isOld = false;
@@ -44,7 +44,7 @@ export class ModelWatch implements Watcher {
     this.path = path;
   }
 
-  /** The machine only hands watchers back; whoever drains it looks at the event. */
+  /** Unused: the session machine only returns watchers, and its driver handles the event. */
   onWatchEvent(): void {}
 }
 
@@ -72,7 +72,7 @@ export class Watches {
     }
   }
 
-  /** The client sees a reply of that zxid. */
+  /** Checks that the client has missed no watch event before a reply with this zxid. */
   onReply(client: string, zxid: number): void {
     const { history } = this.#ledger.model;
     for (const watch of this.#standing) {

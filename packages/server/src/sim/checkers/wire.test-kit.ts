@@ -71,7 +71,7 @@ export class WireBench {
     return this;
   }
 
-  /** Up to the leader's NEWLEADER of epoch 1. */
+  /** Runs the protocol up to the leader's NEWLEADER for epoch 1. */
   synchronise(): this {
     const info = new JuteWriter();
     writeLearnerInfo(info, { sid: 2, protocolVersion: 0x10000, configVersion: 0 });
@@ -81,7 +81,7 @@ export class WireBench {
     return this.says(this.leader, DIFF, 0).says(this.leader, NEWLEADER, EPOCH_1);
   }
 
-  /** Up to its UPTODATE. */
+  /** Runs the protocol up to the leader's UPTODATE. */
   serve(): this {
     this.synchronise().epoch(2, 'currentEpoch', 1).says(this.learner, ACK, EPOCH_1);
     return this.says(this.leader, UPTODATE, -1);

@@ -37,7 +37,7 @@ const { NONODE, NODEEXISTS, BADVERSION, NOTEMPTY, NOCHILDRENFOREPHEMERALS } = Er
 const EPHEMERAL_SEQUENTIAL = CreateMode.EPHEMERAL_SEQUENTIAL;
 const CHECK_GONE = { type: OpCode.check, request: { path: '/gone', version: -1 } } as const;
 
-/** Request, the transaction that is right, and one that is wrong. */
+/** Each row has a name, a request, the correct transaction and an incorrect one. */
 const rows: readonly [string, Request, TxnSketch, TxnSketch][] = [
   ['a create', create('/b'), created('/b', 2), created('/c', 2)],
   ['its place among the children', create('/b'), created('/b', 2), created('/b', 3)],

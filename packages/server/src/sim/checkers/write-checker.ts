@@ -38,11 +38,11 @@ const LOCAL = 'A local session owns no ephemeral';
 
 const RESERVED = ['/', '/zookeeper', '/zookeeper/quota', '/zookeeper/config'];
 
-/** What the judge needs to know of a znode. */
+/** The znode fields needed to validate a write. */
 interface Draft {
   readonly version: number;
   readonly aversion: number;
-  /** Creations below it so far. */
+  /** The number of children created so far. */
   readonly createdCount: number;
   readonly numChildren: number;
   readonly isEphemeral: boolean;
@@ -51,7 +51,7 @@ interface Draft {
 /** A verdict on one operation: a code, or the operation that the transaction carries. */
 type Verdict = { readonly code: number; readonly op: TxnOp | null };
 
-/** The state before, with the effects of the earlier operations of one multi laid over it. */
+/** The state before a multi, overlaid with the effects of its operations so far. */
 class DraftTree {
   readonly #model: TreeModel;
   readonly #drafts = new Map<string, Draft | null>();
@@ -86,14 +86,14 @@ class DraftTree {
   }
 }
 
-/** Throws a violation when the transaction is not what the request had to lead to. */
+/** Throws a violation unless the transaction is the expected result of the request. */
 export function checkWrite(
   model: TreeModel,
   request: Request,
   txn: Txn,
   localSessions: LocalSessionsPlan = 'none',
 ): void {
-  // The session moved to another server before the request came: refused whatever it says.
+  // Any request may be refused because its session has moved to another server.
   if (txn.err === ErrorCode.SESSIONMOVED) return;
   // The same holds for a write that reached the leader as it ran out of memory or disk space.
   if (txn.err === ErrorCode.SYSTEMERROR) return;
@@ -134,7 +134,7 @@ export function checkWrite(
   }
 }
 
-/** Whether it needs a global session. */
+/** Whether the request creates an ephemeral, which requires a global session. */
 export function wantsEphemeral(request: Request): boolean {
   if (request instanceof CreateRequest) return isEphemeralMode(request.flags);
   if (!(request instanceof MultiRequest)) return false;

@@ -28,7 +28,7 @@ export function drawHierarchy(prng: Prng, voterCount: number): Hierarchy {
   return { groups, weights };
 }
 
-/** As a configuration has it: group and weight keys begin at 1. */
+/** Converts the groups to configuration form, in which group and weight keys start at 1. */
 export function groupsOf({ groups }: Hierarchy): ReadonlyMap<number, readonly number[]> {
   return new Map(groups.map((sids, index) => [index + 1, sids]));
 }

@@ -18,7 +18,7 @@ export const CLIENT_PORT = 2181;
 export const QUORUM_PORT = 2888;
 export const ELECTION_PORT = 3888;
 export const OBSERVER_MASTER_PORT = 2191;
-/** The usual one, and the one to which a change may move a server. */
+/** The default port, and the one to which a reconfiguration may move a server. */
 export const CLIENT_PORTS = [CLIENT_PORT, 2182] as const;
 export const QUORUM_PORTS = [QUORUM_PORT, 2889] as const;
 export const ELECTION_PORTS = [ELECTION_PORT, 3889] as const;
@@ -55,8 +55,8 @@ export function ensembleOf({ voterCount, observerCount, hierarchy }: Plan): Ense
 }
 
 /**
- * What an operator gives a server that is to join: the ensemble as it is, and its own line. Where
- * there are groups it can only be an observer: a voter has to be in one.
+ * The configuration for a joining server: the current members plus its own line. With hierarchical
+ * quorums it joins as an observer, because every voter must belong to a group.
  */
 export function joinerConfig(sid: number, present: EnsembleConfig): EnsembleConfig {
   const role = present.groups.size > 0 ? 'observer' : 'participant';

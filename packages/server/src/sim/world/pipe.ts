@@ -15,11 +15,11 @@ export type PipeItem = Uint8Array | 'open' | 'end' | 'reset';
 export interface PipeEnds {
   /** An item arrived. Not called for lost items. */
   onArrival(item: PipeItem): void;
-  /** Nothing waits at the sender any more. */
+  /** The sender's buffer has drained. */
   onDrained(): void;
-  /** The sender's transport gives up on bytes that nobody acknowledged. */
+  /** The sender timed out waiting for an acknowledgement. */
   onGiveUp(): void;
-  /** Bytes that will never come out. */
+  /** This many bytes were dropped. */
   onLost(bytes: number): void;
 }
 
@@ -42,19 +42,19 @@ export class Pipe {
   readonly #way: PipeWay;
   readonly #ends: PipeEnds;
   #waiting: PipeItem[] = [];
-  /** Taken by the network and not yet out: what the window counts. */
+  /** Bytes accepted by the network but not yet delivered. They count against the window. */
   #flightBytes = 0;
-  /** Arrived while the way was blocked or the reader had stopped; in order. */
+  /** Items that arrived while the route was blocked or the reader was paused, in order. */
   #held: PipeItem[] = [];
   #lastArrivalUs = 0;
   #isReaderStopped = false;
-  /** What is held is about to come out. */
+  /** Delivery of the held items is scheduled. */
   #isReleasing = false;
-  /** Nothing comes out any more. */
+  /** The pipe is cut and delivers nothing more. */
   #isDead = false;
   /** Everything is dropped silently, as if the cable were pulled. */
   #isDark = false;
-  /** When something came out last, or the first unacknowledged byte went in. */
+  /** The time of the last delivery, or of sending the first unacknowledged byte. */
   #progressUs = 0;
   #giveUp: Planned | null = null;
 
@@ -86,7 +86,7 @@ export class Pipe {
     if (!this.#isDead) this.#launch(item);
   }
 
-  /** The transport's answer to bytes for a connection that it does not know. */
+  /** Sends a reset, as TCP does when it receives bytes for an unknown connection. */
   refuse(): void {
     this.#clock.after(this.#way.latencyUs(), () => {
       if (!this.#way.isBlocked()) this.#ends.onArrival('reset');
@@ -207,7 +207,7 @@ export class Pipe {
   #checkProgress(): void {
     this.#giveUp = null;
     if (this.#isDead || this.#flightBytes === 0) return;
-    // A reader that has stopped still acknowledges: its window is full, the transport lives.
+    // A paused reader still acknowledges: its window is full, but the connection is alive.
     if (this.#isReaderStopped && !this.#isDark) this.#progressUs = this.#clock.nowUs;
     const restUs = this.#way.giveUpUs - (this.#clock.nowUs - this.#progressUs);
     if (restUs > 0) this.#giveUp = this.#clock.after(restUs, () => this.#checkProgress());

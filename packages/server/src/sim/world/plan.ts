@@ -12,15 +12,15 @@ import type { NetOptions } from './sim-net.ts';
 
 export type Plan = Readonly<ReturnType<typeof drawPlan>>;
 
-/** What the nemesis may do, each with its weight; 0 is never. */
+/** The weight of each fault that the nemesis may inject; 0 disables it. */
 export type FaultWeights = Plan['faults'];
 
 export type WorkloadOptions = Readonly<ReturnType<typeof drawWorkload>>;
 
-/** Whether new sessions are local, and what becomes of one that wants an ephemeral. */
+/** Whether new sessions are local, and whether creating an ephemeral upgrades them. */
 export type LocalSessionsPlan = 'none' | 'fixed' | 'upgrading';
 
-/** The conditions of act two: no faults and low latency. */
+/** The conditions of the liveness phase: no faults and low latency. */
 export const HEALTHY_NET: NetOptions = {
   latencyUsMin: 100,
   latencyUsMax: 1000,
@@ -67,9 +67,9 @@ export function drawPlan(prng: Prng) {
     commitLogCount: prng.pick([5, 50, 500]),
     autopurgeIntervalMs: prng.pick([0, 0, 2000]),
     leaderServes: !prng.chance(1, 8),
-    /** Members without history elect nobody until all voters were heard (ADR 11). */
+    /** Members without history elect no leader until they hear from all voters (ADR 11). */
     emptyNeedsAllVoters: prng.chance(1, 4),
-    /** How long act one lasts. */
+    /** The duration of the fault injection phase. */
     faultsUs: (5 + prng.below(8)) * 1_000_000,
     /** Mean time between two faults; 0 for a run without any. */
     faultEveryUs: prng.pick([150_000, 400_000, 800_000, 2_000_000]),
@@ -78,7 +78,7 @@ export function drawPlan(prng: Prng) {
     leaderCrashEveryUs: 0,
     /** Mean time between leadership transfer commands; 0 for none. */
     handOverEveryUs: prng.pick([0, 0, 150_000, 500_000, 2_000_000]),
-    /** One request in this many that changes names or lengths of files meets a crash; 0: none. */
+    /** One in this many requests that change a file's name or length causes a crash; 0: none. */
     crashAtDiskOneIn: prng.pick([0, 0, 20, 100]),
     net: drawNet(prng),
     disk: drawDisk(prng),
@@ -89,14 +89,14 @@ export function drawPlan(prng: Prng) {
     localSessions: drawLocalSessions(prng, voterCount),
     /** Members authenticate to each other; the checkers then do not parse their traffic. */
     quorumSasl: false,
-    /** Without a leader for so long a member serves read-only clients; -1: never. */
+    /** A member enters read-only mode after this long without a leader; -1: never. */
     readOnlyAfterMs: prng.pick([-1, 100, 500, 1500]),
     /** The groups and weights of the first configuration. */
     hierarchy: drawHierarchy(prng, voterCount),
     /** Followers serve the observers. */
     hasObserverMasters: prng.chance(1, 2),
     observerMasterBytesMax: prng.pick([1000, 65_536]),
-    /** A DIFF may begin in log files up to this part of a snapshot; 0: of any size; -1: never. */
+    /** Limit on a DIFF from log files, as a fraction of a snapshot; 0: unlimited; -1: disabled. */
     snapshotSizeFactor: prng.pick([-1, 0, 0, 0.33]),
   };
   // Drawn last, so that it does not change the rest of a seed's plan.
@@ -114,8 +114,8 @@ export function drawPlan(prng: Prng) {
 }
 
 /**
- * A plan with disk damage, for an ensemble that can bear the loss of one member. Files are small
- * and epochs short, so that damage meets many boundaries; a light load keeps seeds quick.
+ * A plan with disk damage, for an ensemble that tolerates the loss of one member. Files are small
+ * and epochs short, so that damage hits many boundaries. A light load keeps the runs fast.
  */
 export function drawDamagePlan(prng: Prng): Plan {
   const drawn = drawPlan(prng);
@@ -234,7 +234,7 @@ function drawWorkload(prng: Prng, tickTimeMs: number) {
     /** Requests that one client may have in flight. */
     outstandingMax: prng.pick([1, 3, 10, 30]),
     sessionTimeoutMs: tickTimeMs * prng.pick([4, 6, 10]),
-    /** Names per parent that clients share; few of them collide often. */
+    /** The number of child names per parent that clients share. Fewer names collide more often. */
     namesPerParent: prng.pick([2, 5, 20]),
     dataBytesMax: prng.pick([16, 200, 3000]),
     /** One operation in this many ends the client's session, by close or by crash; 0 is never. */

@@ -35,7 +35,7 @@ class EchoMachine implements Machine {
   nowMs: number;
   #token = 0;
   #position = 0;
-  /** Token to the client that waits for it and its bytes. */
+  /** Maps a disk token to the waiting client and its data. */
   readonly #waiting = new Map<number, [number, Uint8Array]>();
   #nextId = 1;
 

@@ -26,7 +26,7 @@ import type { Endpoint, EndpointOwner, SimNet } from './sim-net.ts';
 
 /** A turn happens at least this often. */
 const TURN_US_MAX = 20_000;
-/** From closing a connection to hearing that it is closed. */
+/** The delay between closing a connection and the close notification. */
 const CLOSED_AFTER_US = 200;
 
 export interface PaceOptions {
@@ -46,7 +46,7 @@ export interface Watch {
   wallMs(): number;
 }
 
-/** What others may see of a life as it goes; they must not touch the machine. */
+/** Receives the events of a process. Observers must not modify the state machine. */
 export interface LifeObserver {
   onTurnEnd(): void;
   onSubmitted(request: DiskRequest): void;
@@ -54,7 +54,7 @@ export interface LifeObserver {
   onEvent(event: LogEvent): void;
   /** The machine asked to exit. */
   onExit(exit: Exit): void;
-  /** The machine threw: an assertion failed, or worse. */
+  /** The machine threw an exception, such as a failed assertion. */
   onThrown(error: unknown): void;
 }
 
@@ -77,7 +77,7 @@ interface Link {
   /** Null once this server has closed it; no more bytes are delivered. */
   endpoint: Endpoint | null;
   isReadingStopped: boolean;
-  /** The machine has been told, or will be in its next turn. */
+  /** The machine has been notified of the close, or will be in its next turn. */
   isClosed: boolean;
 }
 
@@ -87,10 +87,10 @@ export class ProcessLife<M extends Machine> {
   readonly machine: M;
   readonly #world: LifeWorld;
   readonly #observer: LifeObserver;
-  /** By id of the output; clients and links apart, for their ids may coincide. */
+  /** Keyed by output id. Clients and links have separate maps, because their ids may collide. */
   readonly #clients = new Map<number, Link>();
   readonly #links = new Map<number, Link>();
-  /** Accepted by the host; the machine has not heard of them yet. */
+  /** Connections that the host has accepted but not yet reported to the machine. */
   readonly #unheard = new Set<Link>();
   readonly #listeningPorts = new Set<number>();
   #inbox: Input<M>[] = [];
@@ -109,7 +109,7 @@ export class ProcessLife<M extends Machine> {
     this.#put((machine) => machine.start());
   }
 
-  /** Asks the machine to end by itself. */
+  /** Requests a graceful shutdown. */
   stop(): void {
     this.#put((machine) => machine.stop());
   }
@@ -119,7 +119,7 @@ export class ProcessLife<M extends Machine> {
     this.#put((machine) => machine.onDisk(request.token, error));
   }
 
-  /** The process is gone. Its connections break, or fall silent when the host lost its power. */
+  /** Ends the process. Its connections break, or go silent if the host lost power. */
   end(isSilent: boolean): void {
     if (this.#isOver) return;
     this.#isOver = true;
@@ -264,7 +264,7 @@ export class ProcessLife<M extends Machine> {
     this.#put((machine) => machine.onListening(kind, host, port));
   }
 
-  /** The machine learns of the connection in its next turn; what comes before waits with it. */
+  /** The machine sees the connection in its next turn. Input that arrives earlier is queued. */
   #accept(kind: ListenKind, endpoint: Endpoint): EndpointOwner {
     const link = newLink(!isLinkKind(kind), null);
     link.endpoint = endpoint;
@@ -297,7 +297,7 @@ export class ProcessLife<M extends Machine> {
     };
   }
 
-  /** Not delivered when this server has closed the connection by then. */
+  /** Queues an input, which is dropped if this server closes the connection before delivery. */
   #putFor(link: Link, input: (machine: M, id: number) => void): void {
     this.#put((machine) => {
       if (link.endpoint !== null && link.output !== null) input(machine, link.output.id);

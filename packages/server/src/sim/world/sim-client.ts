@@ -27,13 +27,13 @@ export interface ClientObserver {
   onState(client: SimClient, state: SessionState, reason: string): void;
 }
 
-/** How long a server may take to say whether it takes writes. */
+/** The timeout for probing whether a server accepts writes. */
 const PROBE_US_MAX = 1_000_000;
-/** A monotonic clock of a client starts somewhere. */
+/** An arbitrary start value for a client's monotonic clock. */
 const MONOTONIC_START_MS = 5_000_000;
 
 export class SimClient {
-  /** Counts up through the whole simulation; a new one for each process. */
+  /** A sequence number that is unique to each client process in the simulation. */
   readonly id: number;
   readonly host: string;
   readonly machine: SessionMachine;
@@ -82,7 +82,7 @@ export class SimClient {
     this.ask((machine) => machine.close());
   }
 
-  /** Whatever a program wants of the machine. */
+  /** Runs an arbitrary command on the session machine, as an application would. */
   ask(command: (machine: SessionMachine) => void): void {
     this.#turn(() => command(this.machine));
   }

@@ -19,7 +19,7 @@ export class SimClock {
   /** The number of events that have run. */
   stepCount = 0;
   #order = 0;
-  /** Binary heap. Invariant: no item is before its parent, which stands at (index - 1) >> 1. */
+  /** Binary heap. Invariant: no item sorts before its parent, at (index - 1) >> 1. */
   #heap: Planned[] = [];
 
   after(delayUs: number, action: () => void): Planned {

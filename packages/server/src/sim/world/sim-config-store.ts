@@ -17,7 +17,7 @@ interface Pending {
 }
 
 export class SimConfigStore {
-  /** Null until one was committed: then the server starts with what it was given. */
+  /** Null until a configuration is committed. While null, the server uses its initial one. */
   committed: EnsembleConfig | null = null;
   proposed: EnsembleConfig | null = null;
   /** Its zoo.cfg has no server lines, so it runs standalone. */
@@ -38,7 +38,7 @@ export class SimConfigStore {
     if (this.#pending.length === 1) this.#workLater();
   }
 
-  /** The process is gone. */
+  /** Called when the process ends. */
   kill(): void {
     this.#life++;
     for (const { request } of this.#pending) {

@@ -58,7 +58,7 @@ class Bench {
     return target;
   }
 
-  /** A file "f" of that many synced bytes, each 1. */
+  /** Creates a synced file "f" of the given size, with every byte set to 1. */
   withFile(bytes: number): this {
     const create = { kind: 'create', directory: 'log', name: 'f', token: 0 } as const;
     this.submit({ ...create, preallocateBytes: 0, bytes: filled(bytes, 1) });

@@ -29,7 +29,7 @@ import { isSync, missingFile, type Step, stepsOf, take } from '../../log/in-memo
 import type { Planned, SimClock } from './sim-clock.ts';
 
 export interface DiskOptions {
-  /** A request without sync takes up to this, microseconds. */
+  /** The maximum duration of a request without sync, in microseconds. */
   readonly writeUsMax: number;
   readonly syncUsMin: number;
   readonly syncUsMax: number;
@@ -38,7 +38,7 @@ export interface DiskOptions {
   readonly stallUsMax: number;
   /** One sync in this many fails; 0 is never. */
   readonly failOneIn: number;
-  /** One read that is asked for in this many fails; 0 is never. */
+  /** One read request in this many fails; 0 is never. */
   readonly readFailOneIn: number;
 }
 
@@ -95,7 +95,7 @@ export class SimDisk {
     };
   }
 
-  /** From now on requests take other times and meet other faults. */
+  /** Changes the latencies and fault rates for later requests. */
   setOptions(options: DiskOptions): void {
     this.#options = options;
   }
@@ -110,7 +110,7 @@ export class SimDisk {
     if (channel.completion === null) this.#begin(channel);
   }
 
-  /** The process ends; the operating system lives on. */
+  /** Simulates the end of the process while the operating system keeps running. */
   kill(): void {
     for (const planned of this.#reads) this.#clock.cancel(planned);
     this.#reads.clear();
@@ -130,7 +130,7 @@ export class SimDisk {
     for (const { names } of [this.#log, this.#snap]) names.cutPower(this.#prng, this.counts);
   }
 
-  /** The volume is lost, and there is a new one in its place. Only while no process runs. */
+  /** Replaces the volume with an empty one. No process may be running. */
   erase(): void {
     assert(this.#isIdle(), 'The volume of a running process was removed');
     for (const channel of [this.#log, this.#snap]) channel.names = new DiskNames();
@@ -140,17 +140,17 @@ export class SimDisk {
     return this.#channel(directory).names.files.get(name) ?? null;
   }
 
-  /** What is certain to survive: the durable names and files of a directory. */
+  /** The names and files of a directory that are guaranteed to survive a crash. */
   durableFiles(directory: DiskDirectory): ReadonlyMap<string, DiskFile> {
     return this.#channel(directory).names.durableFiles;
   }
 
-  /** Gone for the process and for the checkers. */
+  /** Removes a file from the view of both the process and the checkers. */
   dropFile(directory: DiskDirectory, name: string): void {
     this.#channel(directory).names.drop(name);
   }
 
-  /** Files that damage has deleted are gone for the checkers too. True if there was one. */
+  /** Hides the chosen files that damage has deleted from the checkers too. True if any existed. */
   dropDeleted(isChosen: (name: string) => boolean): boolean {
     let isAny = false;
     for (const { names } of [this.#log, this.#snap]) {
@@ -232,7 +232,7 @@ export class SimDisk {
     return writeUs + syncUsMin + this.#prng.below(syncUsMax - syncUsMin + 1);
   }
 
-  /** The error with which the request completes, or null. */
+  /** Executes the request. Returns its error, or null on success. */
   #carryOut(channel: Channel, request: DiskChange): string | null {
     const missing = missingFile(channel.names, request);
     if (missing !== null) return `ENOENT: no such file, ${request.kind} "${missing}"`;

@@ -25,9 +25,9 @@ export interface NetOptions {
   /** One chunk in this many arrives in two pieces; 0 is never. */
   readonly splitOneIn: number;
   readonly windowBytes: number;
-  /** A transport without an acknowledgement gives up after this. */
+  /** How long a sender waits for an acknowledgement before the connection times out. */
   readonly giveUpUs: number;
-  /** One dial in this many is refused though somebody listens; 0 is never. */
+  /** One dial in this many is refused even though the port has a listener; 0 is never. */
   readonly refuseOneIn: number;
 }
 
@@ -38,7 +38,7 @@ export interface SimWorld {
   readonly prng: Prng;
 }
 
-/** What an end of a connection tells its owner. */
+/** The callbacks from an endpoint to its owner. */
 export interface EndpointOwner {
   /** The dial has succeeded; not called on the side that accepted. */
   onOpen(): void;
@@ -63,7 +63,7 @@ export const DEAF: EndpointOwner = {
 const DIAL_REPEATS_US = [1_000_000, 3_000_000, 7_000_000];
 const FIRST_LOCAL_PORT = 40_000;
 
-/** Sees all bytes as they leave, before anything can happen to them. */
+/** Called for all bytes as they are sent, before any fault can affect them. */
 export type OnSent = (from: Endpoint, bytes: Uint8Array) => void;
 
 export class Endpoint {
@@ -71,7 +71,7 @@ export class Endpoint {
   readonly host: string;
   readonly port: number;
   owner: EndpointOwner | null = null;
-  /** The pipe out; set by the connection. */
+  /** The outgoing pipe; set by the connection. */
   pipe: Pipe | null = null;
 
   constructor(connection: Connection, host: string, port: number) {
@@ -95,22 +95,22 @@ export class Endpoint {
     this.pipe?.send(bytes);
   }
 
-  /** Ends the connection once all that was sent has left. The owner hears nothing more. */
+  /** Closes the connection after flushing pending data. The owner gets no more callbacks. */
   end(): void {
     this.owner = null;
     this.pipe?.send('end');
   }
 
   /**
-   * As `end`, and what the other end still sends is read and dropped until it ends as well: else it
-   * would be answered with a reset, which may destroy what was sent before.
+   * Like `end`, but discards incoming data until the peer closes too. Otherwise that data would
+   * trigger a reset, which may destroy data sent earlier.
    */
   endGently(): void {
     this.owner = DEAF;
     this.pipe?.send('end');
   }
 
-  /** Ends it at once; what has not left is dropped. The owner hears nothing more. */
+  /** Resets the connection and drops unsent data. The owner gets no more callbacks. */
   destroy(): void {
     this.owner = null;
     this.pipe?.sendLast('reset');
@@ -137,7 +137,7 @@ export class Endpoint {
     else this.close(item === 'end' ? 'end of stream' : 'ECONNRESET');
   }
 
-  /** Tells the owner that it is over. */
+  /** Notifies the owner that the connection has closed. */
   close(reason: string): void {
     const { owner } = this;
     this.owner = null;
@@ -160,7 +160,7 @@ export class Connection {
     this.acceptor = new Endpoint(this, to, toPort);
   }
 
-  /** Cuts both directions now; each end is told after its own delay. */
+  /** Cuts both directions now. Each end is notified after its own delay. */
   cut(diallerToldAfterUs: number, acceptorToldAfterUs: number): void {
     const { clock } = this.net;
     this.dialler.pipe?.cut();
@@ -169,7 +169,7 @@ export class Connection {
     clock.after(acceptorToldAfterUs, () => this.acceptor.close('ECONNRESET'));
   }
 
-  /** Pulls the cable: neither end is told; each finds out when it has sent and given up. */
+  /** Simulates a pulled cable: each end notices only when one of its sends times out. */
   darken(): void {
     this.dialler.pipe?.darken();
     this.acceptor.pipe?.darken();
@@ -180,7 +180,7 @@ export class SimNet {
   readonly clock: SimClock;
   readonly counts = {
     connectionCount: 0,
-    /** Chunks that were sent and never came out, and their bytes. */
+    /** The number and total size of the chunks that were sent but never delivered. */
     lostChunkCount: 0,
     lostBytes: 0,
     refusedDialCount: 0,
@@ -194,7 +194,7 @@ export class SimNet {
   readonly #downHosts = new Set<string>();
   /** Maps `from>to` to the number of partitions that block it. */
   readonly #blocked = new Map<string, number>();
-  /** `from>to` to the latency added, microseconds. */
+  /** Maps `from>to` to the added latency, in microseconds. */
   readonly #clogged = new Map<string, number>();
   #nextId = 1;
 
@@ -225,7 +225,7 @@ export class SimNet {
     dialler.owner = owner;
     dialler.pipe = this.#pipe(dialler, acceptor);
     acceptor.pipe = this.#pipe(acceptor, dialler);
-    // What the dialler sends early waits for the answer, as it would in its kernel.
+    // Buffer the dialler's data until the connection is established, as its kernel would.
     dialler.pipe.stopReading(true);
     this.connections.add(connection);
     this.clock.after(this.latencyUs(from, to), () => this.#attempt(connection, 0));
@@ -278,7 +278,7 @@ export class SimNet {
     return latencyUs;
   }
 
-  /** Called when an end is told that it is over: nothing more can be done to the connection. */
+  /** Called when an endpoint closes. Forgets the connection once neither end has an owner. */
   forget(connection: Connection): void {
     if (connection.dialler.owner === null && connection.acceptor.owner === null) {
       this.connections.delete(connection);

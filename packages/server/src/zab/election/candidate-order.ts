@@ -50,9 +50,9 @@ export class CandidateOrder {
   }
 
   /**
-   * Whether a vote proposes this server with a history that it no longer has (after a volume was
-   * lost or rolled back), or although it cannot lead. Other members would never drop such a vote by
-   * themselves.
+   * Whether a vote proposes this server although it cannot lead, or with a history that it no
+   * longer has (after a volume was lost or rolled back). Other members would never drop such a vote
+   * by themselves.
    */
   isOutdated({ leader, zxid, peerEpoch }: Candidate, own: Candidate): boolean {
     if (leader !== this.#ownSid) return false;

@@ -36,7 +36,7 @@ export class ElectionFixture implements ElectionHost {
   awaitsData = false;
   now = 0;
   sent: string[] = [];
-  /** What `start` sent. */
+  /** The messages that `start` sent. */
   told: string[] = [];
   decided: string[] = [];
   connects = 0;

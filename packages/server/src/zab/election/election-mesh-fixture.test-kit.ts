@@ -40,7 +40,7 @@ export class Host implements MeshHost {
   readonly heard: string[] = [];
   readonly connected: number[] = [];
   readonly warnings: string[] = [];
-  /** Messages of the level info. */
+  /** The messages logged at info level. */
   readonly told: string[] = [];
   readonly mesh: ElectionMesh;
 
@@ -83,7 +83,7 @@ export class Host implements MeshHost {
     this.mesh.tick();
   }
 
-  /** Accepts a connection from there and says those bytes on it. */
+  /** Accepts a connection from `remote` and delivers `bytes` on it. */
   accept(bytes: Uint8Array = new Uint8Array(0), remote = 'script:1'): ScriptLink {
     const link = new ScriptLink(remote);
     this.mesh.onAccepted(link);
@@ -123,7 +123,7 @@ export function join(...parts: readonly Uint8Array[]): Uint8Array {
   return w.toBytes();
 }
 
-/** What was written to a link: INIT if it begins with one, then the zxid of each vote. */
+/** Decodes the bytes written to a link: INIT, if present, then the zxid of each vote. */
 export function said(link: ScriptLink): string[] {
   const bytes = bytesOf(link.takeHex());
   const r = new JuteReader().reset(bytes, 0, bytes.length);

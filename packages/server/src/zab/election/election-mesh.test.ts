@@ -84,7 +84,7 @@ test('the larger sid calls back at the address in the callback request', () => {
   );
   host.mesh.onDialed(host.lastDial.link);
   assert.deepEqual(host.mesh.connected(), [1]);
-  // It knocks again: whatever connection we believe in is gone at its end.
+  // A second dial-back request means that the peer has lost the existing connection.
   const second = host.accept(init(1));
   assert.notEqual(second.finishedFor, null);
   assert.match(String(host.dials[0]?.link.closedFor), /the peer requested a new connection/);
@@ -110,7 +110,7 @@ test('a callback request with unresolvable names is answered at its source addre
       host.after(2000);
     }
   };
-  // The pod of server 1 has a name when it is ready, and wants us before.
+  // Server 1 requests a dial-back before its pod is ready, so its name does not resolve yet.
   host.accept(init(1, [{ host: 'pod', port: 9 }]), '10.0.0.7:40001');
   failDials(3);
   assert.deepEqual(dialed.splice(0), ['pod:9', 'a:2', '10.0.0.7:9']);
@@ -124,7 +124,7 @@ test('a callback request with unresolvable names is answered at its source addre
   const { link } = host.lastDial;
   host.mesh.onDialed(link);
   assert.deepEqual(host.mesh.connected(), [1]);
-  // The address may be another's by the time of the next call.
+  // The address may have been reassigned by the time of the next dial.
   host.mesh.onLinkClosed(link, 'closed');
   host.mesh.send(1, vote(1));
   failDials(4);

@@ -44,7 +44,7 @@ export interface MeshOptions {
 const HELLOS_MAX = 64;
 /** The limit on connected sids outside the configuration. Above it, the oldest is closed. */
 const STRANGERS_MAX = 32;
-/** The fifth poll of an election comes after 5 s. */
+/** A silent connection is replaced after this many election polls. The fifth comes after 5 s. */
 const SILENT_POLLS_MAX = 5;
 /** The first id for observers without a sid. It is below every sid that the protocol defines. */
 const ANONYMOUS_FIRST = -3;

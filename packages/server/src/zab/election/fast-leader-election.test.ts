@@ -23,7 +23,7 @@ test('an observer and a server outside the configuration vote for nobody', () =>
   assert.deepEqual(observer.sent, [`1 ${nobody}`, `2 ${nobody}`, `3 ${nobody}`]);
   const joiner = started(9, 7, 3);
   assert.equal(joiner.told[0], `1 LOOKING ${SID_NONE} 7 r1 e3`);
-  // Its own history never makes it a candidate: it follows the count of the voters.
+  // A joiner is never a candidate, whatever its history. It follows the voters' decision.
   joiner.hear(1, looking(3));
   joiner.hear(2, looking(3));
   assert.deepEqual(joiner.after(200), ['FOLLOWING 3 0 r1 e0']);
@@ -316,7 +316,7 @@ test('a candidate without weight never wins', () => {
 
 const PENDING = ['server.8=h:1:2', 'server.9=i:1:2', 'server.2=b:1:2'].join('\n');
 
-/** Server 2, by whose configurations `THREE_TEXT` is committed and `PENDING` proposed. */
+/** Server 2, with `THREE_TEXT` as its committed configuration and `PENDING` as the proposed one. */
 function between(): ElectionFixture {
   const host = new ElectionFixture(2);
   host.verifiers = [...host.verifiers, makeVerifier(configOf(PENDING))];

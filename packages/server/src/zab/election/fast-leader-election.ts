@@ -207,8 +207,8 @@ export class FastLeaderElection {
       return;
     }
     if (vote.electionEpoch > this.#clock) {
-      // Advance even if it proposes no candidate. It may be a voter in a configuration that it does
-      // not know yet; it will not return to our round, but we need its vote.
+      // Advance even if the vote names no candidate. Its sender may be a voter in a configuration
+      // that it does not know yet; it will not return to our round, but we need its vote.
       this.#clock = vote.electionEpoch;
       this.#received.clear();
       if (isCandidate) this.#received.set(sid, vote);
@@ -342,8 +342,8 @@ export class FastLeaderElection {
   }
 
   /**
-   * Whether every voter was heard in this round and none voted for a history. They need not agree:
-   * a voter without weight keeps voting for itself if it has the largest sid.
+   * Whether every voter has voted in this round for a candidate without history. They need not
+   * agree: a voter without weight keeps voting for itself if it has the largest sid.
    */
   #isEverybodyEmpty(): boolean {
     return this.#host.verifiers.every((verifier) =>

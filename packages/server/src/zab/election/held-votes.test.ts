@@ -28,7 +28,7 @@ function heard(
   return { sid, vote, isZabra: true };
 }
 
-/** Who votes for whom, as it is passed on to server 3. */
+/** Returns the [sender, candidate] pairs of the votes released to server 3. */
 function told(votes: HeldVotes, word: HeardVote, isConnected = true): [number, number][] {
   const counted = votes.onHeard(word, verifiers, () => isConnected);
   return counted.map(({ sid, vote }) => [sid, vote.leader]);

@@ -29,7 +29,7 @@ test('a member that cannot lead immediately votes for a candidate of an earlier 
   host.election.start(7, 1, false);
   host.election.start(7, 1, false);
   host.sent = [];
-  // An Apache member does not look up to the round of who proposes nobody.
+  // An Apache member does not advance to the round of a vote that names no candidate.
   const told = host.hear(1, looking(1, 7, 1, 1));
   assert.equal(told.at(-1), '2 LOOKING 1 7 r2 e1');
 });

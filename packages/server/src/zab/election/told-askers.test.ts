@@ -11,7 +11,7 @@ import { ElectionFixture, looking, settled, show, started } from './election-fix
 import { ToldAskers } from './told-askers.ts';
 
 const { FOLLOWING } = ServerState;
-/** What a server without a vote says in its second round. */
+/** The notification of a non-voter in its second round. */
 const asking = looking(SID_NONE, 0, 2, 0);
 const question = looking(SID_NONE, 7, 1, ZXID_MIN);
 
@@ -41,7 +41,7 @@ test('a message from a server that has found its leader is not a query', () => {
 test('two servers do not answer each other forever', () => {
   const asker = new ElectionFixture(4);
   const other = new ElectionFixture(5);
-  // To the one the other is a voter, behind by a round; to that one the first only asks.
+  // Server 4 sees server 5 as a voter that is one round behind; 5 sees 4 as a non-voter.
   asker.verifiers = [makeVerifier(configOf(`${THREE_TEXT}\nserver.5=h5:1:2`))];
   other.verifiers = [makeVerifier(configOf(THREE_TEXT))];
   other.election.start(0, 0);

@@ -9,7 +9,7 @@ import { bytesOf, type ScriptLink } from '../script-host.test-kit.ts';
 import { LeaderFixture } from './leader-fixture.test-kit.ts';
 
 const z = makeZxid;
-/** So long after UPTODATE a learner has said what it has to say. */
+/** The time after UPTODATE within which a learner finishes joining. */
 const SETTLED_MS = 100;
 /** A REQUEST of session 0.5, cxid 6, type 1, with that byte for its body. */
 const request = (body: string): Uint8Array => bytesOf(`0000000000000005 00000006 00000001 ${body}`);
@@ -20,7 +20,7 @@ interface Ensemble {
   readonly three: ScriptLink;
 }
 
-/** Leader 1 of epoch 1 with followers 2 and 3, all in step. */
+/** Leader 1 of epoch 1 with followers 2 and 3, all in sync. */
 function ensemble(): Ensemble {
   const fixture = new LeaderFixture();
   const two = fixture.establish();
@@ -83,7 +83,7 @@ describe('a leader that transfers leadership', () => {
     fixture.leader.handOver(-1);
     assert.ok(told(three).includes(own(OwnPacket.PREPARE, z(1, 0))));
     assert.deepEqual(told(two), []);
-    // A proposal on its way costs nobody the lead, one that stays unanswered does.
+    // A proposal in flight does not disqualify a successor, but an overdue ACK does.
     for (const [waitMs, isSlow] of [
       [50, false],
       [150, true],
@@ -269,7 +269,7 @@ describe('a leader whose learner has kept its client connections', () => {
   });
 });
 
-/** As `ensemble`, with few zxids. */
+/** Like `ensemble`, with few zxids per epoch. */
 function brief(
   zxidsPerEpoch: number,
   javaSid: number,

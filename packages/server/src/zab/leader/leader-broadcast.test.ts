@@ -222,7 +222,7 @@ test('the ACKs of a follower count only up to the zxid with which it rejoins', (
   const second = fixture.propose('b');
   fixture.ack(two, second);
   fixture.leader.onLearnerClosed(two);
-  // Its disk was set back, to a copy perhaps.
+  // The follower's disk was rolled back, for example to a backup.
   const again = fixture.join(2, first);
   fixture.host.takeDeeds();
   fixture.leader.broadcast?.onSynced(second);
@@ -323,7 +323,7 @@ test('a learner storing a large state may have a longer queue, which is sent in 
   const text = 'y'.repeat(1 << 16);
   for (let count = 0; count < 48; count++) commit(text);
   assert.equal(joiner.closedFor, null);
-  // As the network: it holds what it was given.
+  // Like a socket, the link counts written bytes as unsent.
   joiner.write = (buffer, start, end) => {
     ScriptLink.prototype.write.call(joiner, buffer, start, end);
     joiner.unsentBytes += end - start;

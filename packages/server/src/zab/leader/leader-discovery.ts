@@ -112,8 +112,8 @@ export class LeaderDiscovery {
 
   /** Handles ACKEPOCH. Returns false if the learner's history is ahead of ours. */
   onEpochAck(sid: number, currentEpoch: number, lastZxid: number, isObserver: boolean): boolean {
-    // -1: it had already promised this epoch, which is not a promise to us. Histories are not
-    // compared in later stages.
+    // Epoch -1 means that the learner had already accepted this epoch, so its ACK does not count.
+    // Histories are not compared in later stages.
     if (this.#stage !== 'epoch-acks' || currentEpoch < 0) return true;
     const isLater = currentEpoch > this.#currentEpoch;
     if (isLater || (currentEpoch === this.#currentEpoch && lastZxid > this.#lastZxid)) {

@@ -17,7 +17,7 @@ export class LeaderFixture {
   readonly host = new ScriptLeaderHost();
   #leader: Leader | null = null;
 
-  /** Made and started at its first use, so that the host can be set up before. */
+  /** Created and started on first use, so that a test can configure the host first. */
   get leader(): Leader {
     if (this.#leader === null) {
       this.#leader = new Leader(this.host);
@@ -49,7 +49,7 @@ export class LeaderFixture {
     this.leader.onPacket(link, packetOf(type, zxid, data));
   }
 
-  /** FOLLOWERINFO of one of our own kind. */
+  /** FOLLOWERINFO of a Zabra member. */
   hello(sid: number, acceptedEpoch = 0, type: number = PacketType.FOLLOWERINFO): ScriptLink {
     const link = this.connect();
     this.packet(link, type, makeZxid(acceptedEpoch, 0), encodeLearnerInfo(sid, 0));
@@ -75,7 +75,7 @@ export class LeaderFixture {
     this.packet(link, PacketType.ACK, zxid);
   }
 
-  /** Follower 2 with our own history, all disks quick: up to broadcast. */
+  /** Runs up to broadcast with follower 2, which has our history. Disk writes complete at once. */
   establish(link: ScriptLink = this.hello(2)): ScriptLink {
     const { storage } = this.host;
     this.stored();
@@ -89,7 +89,7 @@ export class LeaderFixture {
     return link;
   }
 
-  /** One more follower of the established leader, up to NEWLEADER. */
+  /** Connects another follower to the established leader, and runs up to NEWLEADER. */
   join(sid: number, lastZxid: number, type: number = PacketType.FOLLOWERINFO): ScriptLink {
     const link = this.hello(sid, 0, type);
     this.ackEpoch(link, 0, lastZxid);

@@ -18,7 +18,7 @@ const VOTE: Vote = {
   peerEpoch: 0,
 };
 
-/** The declaration that follows what Apache's members read. */
+/** The Zabra declaration, which follows the fields that Apache members read. */
 const ZABR = '5a414252000000080000000000000000';
 
 function requestOf(opcode: number, body: string): Uint8Array {
@@ -367,7 +367,7 @@ test('a leader waits for a member that accepted a later epoch, then transfers le
     assert.equal(link.take().length, 1, 'LEADERINFO tells it our epoch');
     fixture.leader.onLearnerClosed(link);
   };
-  // What it voted with is of an epoch that was established before.
+  // Server 3 voted with an epoch that was already established.
   fixture.host.claimedEpochs.onVote(3, { ...VOTE, leader: 3, peerEpoch: 1 });
   for (let ms = 0; ms <= 1000; ms += 100) {
     outgrown(3);
@@ -400,7 +400,7 @@ test('a history from a later epoch is treated as foreign, and the leader keeps l
   const empty = fixture.hello(3, 0);
   fixture.ackEpoch(empty, 9, 0);
   assert.match(String(empty.closedFor), /its history of epoch 9 is from another ensemble/);
-  // Its disk was emptied: it is a member like any other.
+  // After its disk is erased, server 3 is treated like any other member.
   fixture.host.claimedEpochs.onVote(3, { ...VOTE, leader: 3, peerEpoch: 0 });
   assert.equal(fixture.hello(3, 0).closedFor, null);
 });

@@ -89,7 +89,7 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
     return this.#broadcast;
   }
 
-  /** The zxid of the last proposal; -1 until the epoch is fixed. */
+  /** The zxid of the last proposal; -1 until synchronization starts. */
   get lastProposed(): number {
     return this.#broadcast?.lastProposed ?? -1;
   }
@@ -348,7 +348,7 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
   }
 }
 
-/** Describes a history from an epoch later than the one a quorum entered; see `ClaimedEpochs`. */
+/** The reason for rejecting a history from a later epoch than the quorum's; see `ClaimedEpochs`. */
 function strangeHistory(epoch: number): string {
   return `its history of epoch ${epoch} is from another ensemble`;
 }
