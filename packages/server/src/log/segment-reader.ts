@@ -46,7 +46,7 @@ export class SegmentReader {
   /** Checksum field of the last entry. */
   checksum = 0;
   damage: Damage | null = null;
-  /** The file's link; see `continuity`. */
+  /** The link field of the file header; see `continuity`. */
   link = ZXID_NONE;
 
   constructor(reader: DiskReader, recordBytesMax: number) {
@@ -54,7 +54,7 @@ export class SegmentReader {
     this.#recordBytesMax = recordBytesMax;
   }
 
-  /** Afterwards, the position is after the header, or 0 if `damage` is set. */
+  /** Opens the file. `position` is then just after the header, or 0 if `damage` is set. */
   open(name: string): void {
     this.#name = name;
     this.#windowPosition = 0;
@@ -153,7 +153,7 @@ export class SegmentReader {
     this.#windowPosition = this.position;
     this.#windowEnd =
       kept + readFully(this.#reader, this.#name, this.position + kept, window, kept);
-    // A file that became shorter while it is read ends here.
+    // The file shrank while it was being read, so treat this position as its end.
     if (this.#windowEnd < bytes) this.sizeBytes = this.#windowPosition + this.#windowEnd;
   }
 }

@@ -161,7 +161,7 @@ test('Storage ignores a watermark after Apache has written to the directory', ()
   assert.equal(host.recover(), null);
   for (let zxid = 1; zxid < 9; zxid++) host.append(30, zxid);
   host.settle();
-  // Apache's server goes on in a new file, and its last entry is torn.
+  // An Apache server continues the log in a new file, whose last entry is torn.
   const other = new Host(new MemoryDisk(), { isEnsemble: false });
   assert.equal(other.recover(), null);
   for (let zxid = 1; zxid < 12; zxid++) other.append(30, zxid);

@@ -19,7 +19,7 @@ const SLOT_BYTES = 4096;
 /** There was no format before 1. */
 const AGE = { version: 0, oldestReader: 0 };
 
-/** Files as format 1 has them, byte by byte: every later version must read these. */
+/** The exact bytes of files in format 1. Every later version must be able to read them. */
 const FIRST = {
   watermark:
     '5a424d4b 00000001 00000001 00000034 0000000000000007 0000000100000009 0000000100000001 ' +
@@ -30,7 +30,7 @@ const FIRST = {
     '736e617073686f742e30',
 } as const;
 
-/** With the checksum behind it. */
+/** Decodes the hex string and appends its checksum. */
 function sealed(hex: string): Buffer {
   const bytes = Buffer.from(hex.replaceAll(' ', ''), 'hex');
   const seal = Buffer.alloc(4);
@@ -38,7 +38,7 @@ function sealed(hex: string): Buffer {
   return Buffer.concat([bytes, seal]);
 }
 
-/** A record of a later format; `oldestReader` 1 is one that we may read. */
+/** Builds a record in a future format. This version can read it if `oldestReader` is 1. */
 function ofFuture(magic: number, oldestReader: number, payload: Uint8Array): Uint8Array {
   return writeRecord({ magic, version: 9, oldestReader }, (w: JuteWriter) => {
     w.raw(payload, 0, payload.length);
@@ -46,7 +46,7 @@ function ofFuture(magic: number, oldestReader: number, payload: Uint8Array): Uin
   });
 }
 
-/** Of a record of format 1: what stands between head and checksum. */
+/** Returns the payload of a format 1 record: the bytes between its header and checksum. */
 const payloadOf = (record: Uint8Array): Uint8Array => record.subarray(16, record.length - 4);
 
 function slots(...records: readonly (Uint8Array | null)[]): Uint8Array {
@@ -55,7 +55,7 @@ function slots(...records: readonly (Uint8Array | null)[]): Uint8Array {
   return file;
 }
 
-/** A directory with five transactions, settled, of a server that has ended. */
+/** Returns the disk of a stopped server, with five synced transactions. */
 function directory(): MemoryDisk {
   const disk = new MemoryDisk();
   const host = started(disk);

@@ -156,7 +156,7 @@ function section(w: JuteWriter, sum: number, write: () => void): number {
 }
 
 test('SnapshotReader refuses a snapshot with any flipped bit or truncated anywhere', () => {
-  // The text of the last seal is all that no checksum covers.
+  // Checksums cover everything except the string in the last seal.
   const last = SNAPSHOT_EXAMPLE.length - 1;
   for (let position = 0; position < SNAPSHOT_EXAMPLE.length; position++) {
     const disk = new MemoryDisk();

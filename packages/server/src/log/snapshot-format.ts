@@ -49,7 +49,7 @@ export function writeSnapshotHeader(w: JuteWriter, zxid: number): void {
   if (zxid !== ZXID_NONE) writeLink(w.view, w.position - SNAPSHOT_HEADER_BYTES, zxid);
 }
 
-/** ZXID_NONE if the header does not state one. */
+/** Returns the zxid stored in the header, or ZXID_NONE if there is none. */
 export function zxidInHeader(header: Uint8Array): number {
   if (header.length < SNAPSHOT_HEADER_BYTES) return ZXID_NONE;
   return readLink(new DataView(header.buffer, header.byteOffset), 0);
@@ -123,7 +123,8 @@ export function digestAtEnd(end: Uint8Array): SnapshotDigest | null {
 }
 
 /**
- * Whether this is the placeholder that Apache writes before any transaction, and Zabra if unknown.
+ * Whether the digest is 0. Apache writes that before any transaction, and Zabra when it does not
+ * know the digest.
  */
 export function isUnknown({ hi, lo }: SnapshotDigest): boolean {
   return hi === 0 && lo === 0;

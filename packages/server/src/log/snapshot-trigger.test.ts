@@ -1,4 +1,4 @@
-/** When a snapshot is due, for small and for large trees. */
+/** Tests when a snapshot becomes due, for small and for large trees. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';

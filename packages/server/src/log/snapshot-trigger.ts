@@ -53,7 +53,7 @@ export class SnapshotTrigger {
     this.#snapshotBytes = -1;
   }
 
-  /** A snapshot is complete, so its size replaces that of the previous one. */
+  /** Called when a snapshot is complete. Invalidates the cached snapshot size. */
   onSnapshot(): void {
     this.#snapshotBytes = -1;
   }

@@ -29,7 +29,7 @@ export interface SnapshotParts {
   readonly name: string;
 }
 
-/** `wait`: call again after a completion. */
+/** `wait`: call again after a disk request has completed. */
 export type WriterStep = 'more' | 'wait' | 'written' | 'failed';
 
 export class SnapshotWriter {
@@ -121,7 +121,7 @@ export class SnapshotWriter {
     const { name } = this.#parts;
     const bytes = w.buffer.subarray(0, w.position);
     this.#unsyncedBytes += bytes.length;
-    // The last write is synced too, so that a lack of space shows here and not when it is renamed.
+    // Sync the last write too, so that a full disk is detected here and not during the rename.
     const sync = this.#isComplete || this.#unsyncedBytes >= SYNC_BYTES;
     if (sync) this.#unsyncedBytes = 0;
     this.#port.draft(name, this.#position, bytes, sync, (error) => {

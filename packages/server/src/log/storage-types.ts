@@ -16,9 +16,9 @@ export interface StorageOptions {
   readonly isLogDirectorySeparate: boolean;
   /** Bytes by which a log file grows ahead of its entries; 0 or less: no preallocation. */
   readonly preAllocBytes: number;
-  /** The most entries before the log rolls and a snapshot is due; at least 2. */
+  /** The maximum number of entries before the log rolls and a snapshot is due; at least 2. */
   readonly snapCount: number;
-  /** Up to this many entries, a snapshot waits until the log is as large as the previous one. */
+  /** Below this entry count, a snapshot waits until the log is as large as the last snapshot. */
   readonly snapCountMax?: number | undefined;
   /** The total log size at which a snapshot is always due; 0 or less disables it. */
   readonly snapSizeLimitBytes: number;
@@ -29,18 +29,19 @@ export interface StorageOptions {
   /** Longest log entry and longest field that recovery accepts, bytes. */
   readonly recordBytesMax: number;
   /**
-   * Limit for log files sent instead of a snapshot, as a fraction of its size; 0: any; <0: none.
+   * The size limit for log files sent to a learner instead of a snapshot, as a fraction of the
+   * snapshot's size. 0 is unlimited; a negative value disables sending log files.
    */
   readonly snapshotSizeFactor: number;
   /** `snapshot.trust.empty`: entries without any snapshot are replayed from an empty state. */
   readonly snapshotTrustEmpty: boolean;
-  /** `db.autocreate`: a directory without history starts at zxid 0, else only with a marker. */
+  /** `db.autocreate`: an empty directory starts at zxid 0. If false, that requires the marker. */
   readonly dbAutocreate: boolean;
   /** Whether an `initialize` file existed next to the log directory at startup. */
   readonly initializeMarker: boolean;
   /** Snapshots carry a digest section and end with the zxid they were taken at (3.9). */
   readonly serializeLastProcessedZxid: boolean;
-  /** A damaged history is not a failure: the server waits for a leader to replace it. */
+  /** If true, a damaged history is not fatal: the server waits for a leader to replace it. */
   readonly awaitsRepair: boolean;
   /** The interval between scrub passes; 0 disables the scrub. */
   readonly scrubIntervalMs: number;
@@ -111,9 +112,9 @@ export interface TreeDigest {
   readonly lo: number;
 }
 
-/** The state as of one zxid in flight to disk: sessions, ACL table, znodes, terminator. */
+/** Serializes the state as of one zxid: sessions, ACL table, znodes, terminator. */
 export interface BodyStream {
-  /** Appends up to about `bytesMax` bytes; false when the last was written. */
+  /** Appends up to about `bytesMax` bytes. Returns false once the body is complete. */
   next(w: JuteWriter, bytesMax: number): boolean;
   /** True if the copy was aborted at the memory limit. Its output must be discarded. */
   readonly failed: boolean;

@@ -33,7 +33,7 @@ export interface StorageWorkOwner {
   fail(failure: StorageFailure): void;
 }
 
-/** An installation that waits or is in progress. */
+/** A snapshot installation that is queued or in progress. */
 interface Installation {
   readonly stream: BodyStream;
   readonly zxid: number;
@@ -169,7 +169,7 @@ export class StorageWork {
     this.#goOn();
   }
 
-  /** Returns false if the file names already show that it is impossible. */
+  /** Returns false if the file names already show that the truncation is impossible. */
   truncate(zxid: number): boolean {
     const { port, txnLog, log } = this.#parts;
     const survey = surveyDirectories(port.reader);
@@ -186,7 +186,7 @@ export class StorageWork {
   purge(retainCount: number, isTight: boolean): void {
     const { port, log } = this.#parts;
     if (this.#purgesPending > 0 || this.isTruncating || this.#installation !== null) return;
-    // A purge counts damaged snapshots as good ones.
+    // Do not purge during a repair, because a purge counts damaged snapshots as good ones.
     if (this.scrub.isRepairing || this.snapshotZxid === ZXID_NONE) return;
     const { snapshotNames, segmentNames } = planPurge(
       port.reader,
@@ -256,7 +256,7 @@ export class StorageWork {
     if (result === 'more' || result === 'wait') return result === 'more';
     this.#truncation = null;
     this.#parts.txnLog.isClosed = false;
-    // Memory holds more than the disk until the caller has recovered.
+    // The in-memory state is ahead of the disk until the caller has run recovery.
     this.#quietZxid = this.#parts.txnLog.lastLoggedZxid;
     this.#goOn();
     this.#parts.options.listener.onTruncated(result === 'done');
@@ -304,7 +304,7 @@ export class StorageWork {
     } else if (this.#isSettling) {
       this.#isSnapshotDue = true;
     } else if (this.maySnapshot) {
-      // Too much changed while it was written, so the next attempt uses fewer turns.
+      // Too much data changed during the snapshot, so the next attempt writes more per turn.
       this.#isSnapshotDue = true;
       this.#hurry = Math.min(2 * this.#hurry, HURRY_MAX);
     }
@@ -312,7 +312,7 @@ export class StorageWork {
   }
 
   /**
-   * A regular snapshot can be retried. After damage, exiting would lose data held only in memory.
+   * Retries a regular snapshot: if files are damaged, exiting would lose data held only in memory.
    */
   #onJobFailed(job: SnapshotJob, error: string): void {
     if (job.kind === 'install' || this.lacksSnapshot) {
@@ -330,7 +330,7 @@ export class StorageWork {
     this.#installation = null;
   }
 
-  /** Starts any waiting work, and notifies those who wait for all work to finish. */
+  /** Starts any queued work, and runs the `settle` callbacks once all work has finished. */
   #goOn(): void {
     const installation = this.#installation;
     if (this.#job === null && installation !== null && !installation.isStarted) {

@@ -213,7 +213,7 @@ test('Storage rolls the log by size, with or without a snapshot', () => {
 test('Storage rolls once per full file, not on every entry until the next file exists', () => {
   const disk = new MemoryDisk();
   const host = started(disk, { preAllocBytes: 65_536, txnLogSizeLimitBytes: 20_000 });
-  // Many wait while one is written.
+  // In each round, many entries queue up while one write is in flight.
   for (let round = 0; round < 5; round++) {
     appendMany(host, 100, 100);
     host.settle();

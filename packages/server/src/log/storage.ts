@@ -47,7 +47,7 @@ import { newestSnapshotBytes } from './survey.ts';
 import { TxnLog } from './txn-log.ts';
 import { type Checkpoint, type HistoryOrigin, Watermark } from './watermark.ts';
 
-/** What happens to the files that a snapshot replaces. `set-aside` treats them as a repair does. */
+/** What happens to the files that a snapshot replaces. `set-aside` keeps them as after a repair. */
 export type OldFiles = 'removed' | 'kept' | 'set-aside';
 
 export class Storage {
@@ -68,7 +68,7 @@ export class Storage {
   /** Null while recovery waits for running work to finish. */
   #recovery: Recovery | null = null;
   #epochs: SettledEpochs | null = null;
-  /** Tokens to be reported when the log is synced up to a zxid, in the order of the calls. */
+  /** Callbacks that wait for the log to be synced up to a zxid, in the order of registration. */
   readonly #syncWaiters: { readonly zxid: number; readonly onSynced: () => void }[] = [];
   /** Operations that are deferred until the first snapshot exists. */
   readonly #untilSnapshot: (() => void)[] = [];
@@ -246,8 +246,8 @@ export class Storage {
   }
 
   /**
-   * Waits for the first snapshot, because an epoch's history needs a base. The origin is stored
-   * before the epoch. Unless other voters are given, those of the last epoch that served are kept,
+   * Stores the origin and then the epoch. Both wait for the first snapshot, because an epoch's
+   * history needs a base. `voters` defaults to the voters of the last epoch that served clients,
    * because this epoch may never serve.
    */
   storeCurrentEpoch(
@@ -337,9 +337,7 @@ export class Storage {
     return this.#sink === null && this.damage === null && this.#work.maySnapshot;
   }
 
-  /**
-   * Returns false and closes the stream if one is in progress. `digest` is null if digests are off.
-   */
+  /** Returns false and closes the stream if a snapshot is running. `digest` is null if disabled. */
   startSnapshot(stream: BodyStream, zxid: number, digest: TreeDigest | null): boolean {
     return this.#work.startSnapshot(stream, zxid, digest);
   }
@@ -415,7 +413,7 @@ export class Storage {
       onStored();
       return;
     }
-    // The epoch files may be what was damaged. The leader's history justifies the upper bounds.
+    // Rewrite the possibly damaged epoch files. The leader's history justifies the upper bounds.
     const store = (name: string, epoch: number, next: () => void) =>
       this.#port.replace('snap', name, encodeEpoch(epoch), next);
     const onDone = this.#epochStore(() => {

@@ -138,8 +138,8 @@ export function readSignature(
 }
 
 /**
- * Returns why the watermark is invalid, or null. It stays valid if the newest log file is older
- * than the one that it names: that file was lost or never created, and the end of the history shows
+ * Returns why the watermark is invalid, or null. The watermark stays valid if it names a log file
+ * newer than any on disk. That file was lost or never created, and the end of the history shows
  * whether acknowledged data is missing.
  */
 export function whyVoid(

@@ -17,7 +17,7 @@ import { Watermark } from './watermark.ts';
 
 const NAME = 'log.1';
 
-/** Where the watermark stands against the last entry, the one that is damaged. */
+/** The watermark's position relative to the last entry, which is the damaged one. */
 type Mark = 'none' | 'below' | 'above';
 const MARKS: readonly Mark[] = ['none', 'below', 'above'];
 
@@ -27,7 +27,7 @@ interface LogFile {
   readonly starts: readonly number[];
 }
 
-/** A file with entries 1 to `count`, padded to a multiple of 512 bytes and 512 more. */
+/** Builds a log file of `count` entries, padded to a multiple of 512 bytes plus another 512. */
 function logFile(count: number, extraBytes = 60, firstZxid = 1): LogFile {
   const slabs = new SlabWriter(1 << 16);
   for (let index = 0; index < count; index++) {
@@ -43,7 +43,7 @@ function logFile(count: number, extraBytes = 60, firstZxid = 1): LogFile {
   return { bytes, starts };
 }
 
-/** A disk with snapshot.0, the log, and a watermark that fits it. */
+/** Returns a disk with snapshot.0, the log files and a matching watermark. */
 function diskWith(files: Record<string, Uint8Array>, syncedZxid: number | null): MemoryDisk {
   const disk = new MemoryDisk();
   const port = new DiskPort(disk, (request) => disk.submit(request));
@@ -72,7 +72,7 @@ function diskWith(files: Record<string, Uint8Array>, syncedZxid: number | null):
 }
 
 interface Outcome {
-  /** Entries that came back, or null: refused. */
+  /** The number of recovered entries, or null if recovery failed. */
   readonly count: number | null;
   readonly message: string;
   readonly disk: MemoryDisk;
@@ -84,7 +84,7 @@ function outcomeOf(files: Record<string, Uint8Array>, syncedZxid: number | null)
   const message = host.recover(5000);
   const count = message === null ? host.ledger.entries.length : null;
   if (count !== null) {
-    // What was cut is gone for good: the successor sees the same, and the log goes on.
+    // The truncation is permanent: a restart sees the same entries, and appending still works.
     const before = host.ledger.entries;
     host.append(5, host.storage.lastLoggedZxid + 1);
     host.settle();
@@ -96,7 +96,7 @@ function outcomeOf(files: Record<string, Uint8Array>, syncedZxid: number | null)
   return { count, message: message ?? '', disk };
 }
 
-/** The watermark in zxids, when `last` is the entry that is damaged. */
+/** Returns the watermark's synced zxid, given the zxid `last` of the damaged entry. */
 function syncedOf(mark: Mark, last: number): number | null {
   if (mark === 'none') return null;
   return mark === 'below' ? last - 1 : last;
@@ -137,7 +137,7 @@ test('a corrupt last entry is refused without a watermark, and dropped if above 
     const damaged = bytes.slice();
     damaged[position] = (damaged[position] as number) ^ 0x15;
     const isMarker = position === to - 1;
-    // A length that leads beyond the file, or to a byte that is no marker, ends it for Apache.
+    // Apache treats a length that points past the file, or not at an end marker, as the log's end.
     const isLength = position >= from + 8 && position < from + 12;
     for (const mark of MARKS) {
       const { count } = outcomeOf({ [NAME]: damaged }, syncedOf(mark, 4));
@@ -169,7 +169,7 @@ test('the log is truncated at the first lost sector of the last write', () => {
     const whole = starts.filter((start) => start <= sector * 512).length - 1;
     const { count } = outcomeOf({ [NAME]: damaged }, whole);
     assert.equal(count, whole, `sector ${sector}`);
-    // The same with an acknowledged entry in it, or in a directory of Apache's, is refused.
+    // Recovery rejects the same damage in an acknowledged entry or in a log that Apache wrote.
     assert.equal(outcomeOf({ [NAME]: damaged }, whole + 1).count, null);
     const asApache = outcomeOf({ [NAME]: damaged }, null).count;
     const follows = starts.slice(0, -1).some((start) => start >= (sector + 1) * 512);
@@ -183,7 +183,7 @@ test('recovery handles invalid log files by position and by writer (Apache or Za
   const notLog = next.slice();
   notLog[0] = 0x41;
   const unknownType = unknownTypeFile();
-  // Columns: of Apache as the newest; ours, unacknowledged, as the newest; before `log.6`.
+  // Entries recovered if the file is: Apache's newest; our newest, unacknowledged; before `log.6`.
   const rows: [string, Uint8Array, number | null, number | null, number | null][] = [
     ['empty', next.slice(0, 0), 3, 3, null],
     ['one byte', next.slice(0, 1), 3, 3, null],

@@ -83,7 +83,7 @@ export class Truncation {
   #stepReplay(replay: Replay, bytesMax: number): TruncationStep {
     const result = replay.step(bytesMax);
     if (result === 'more') return 'more';
-    // No entry has an epoch mark's zxid, so everything above it is removed (trap T13).
+    // No entry has a zxid with counter 0, so just remove everything above it (trap T13).
     const isThere = replay.lastZxid === this.#zxid || counterOf(this.#zxid) === 0;
     if (result === 'refused' || !isThere) return 'impossible';
     this.#cut(replay);

@@ -24,8 +24,8 @@ import type { Watermark } from './watermark.ts';
 const GROW_AHEAD_BYTES = 4096;
 
 /**
- * A write takes no more ranges beyond this size, so that progress can be acknowledged and a 5 MB/s
- * disk does not appear stuck.
+ * A write stops growing at this size, so that progress can be acknowledged and a 5 MB/s disk does
+ * not appear stuck.
  */
 const WRITE_BYTES = 4 << 20;
 
@@ -64,7 +64,7 @@ export class TxnLog {
   readonly #slabs = new SlabWriter();
   /** The ranges that have not been submitted to the disk yet. */
   readonly #ranges = new RingQueue<Range>();
-  /** The last of them, which may still grow. */
+  /** The last element of `#ranges`, which may still grow. */
   #lastRange: Range | null = null;
   #rollNext = true;
   /** Whether the next entry, or one that is already queued, opens a new file. */

@@ -45,17 +45,17 @@ import { readLogMark } from './log-mark.ts';
 import { DAMAGED, type RecordKind, readRecord, whyUnread, writeRecord } from './side-record.ts';
 
 const RECORD: RecordKind = { magic: 0x5a424d4b, version: 4, oldestReader: 1 };
-/** A slot has a sector of its own on every disk. */
+/** Large enough that the two slots never share a disk sector. */
 const SLOT_BYTES = 4096;
 /** Under load, one write of the watermark per this many syncs of the log. */
 const SYNCS_PER_WRITE = 8;
-/** The log is idle between the writes of a single client, which must not cause one each. */
+/** Rate-limits watermark writes, because with one client the log is idle after every write. */
 const IDLE_WRITE_INTERVAL_MS = 20;
 /** One in this many writes of the watermark is synced. */
 const WRITES_PER_SYNC = 32;
 /** The watermark is synced after this many idle turns. */
 const IDLE_TURNS = 25;
-/** More writes than one log file can have caused. */
+/** Exceeds the number of watermark writes that one log file can cause. */
 const LOST_LOG_SEQUENCES = 2 ** 32;
 const VOTERS_UNKNOWN = -1;
 const SID_BYTES = 8;
@@ -183,12 +183,12 @@ export class Watermark {
     this.#durableSequence = 0;
   }
 
-  /** The log directory is lost. If it ever comes back, it must be recognized as an older copy. */
+  /** Advances the sequence, so that a lost log directory is seen as stale if it reappears. */
   outrunLostLog(): void {
     this.#sequence += LOST_LOG_SEQUENCES;
   }
 
-  /** For the scrub: whether the file lacks what was synced to it. */
+  /** Whether the file has lost a synced update. Used by the scrub. */
   isDamaged(reader: DiskReader): boolean {
     if (!this.#isInForce || this.#durableSequence === 0) return false;
     return (readWatermark(reader)?.sequence ?? 0) < this.#durableSequence;

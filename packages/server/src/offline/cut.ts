@@ -33,7 +33,7 @@ export interface Cut {
   readonly bytes: number;
 }
 
-/** `0x1f`, or a time as `parseTime` takes it. */
+/** Parses a zxid such as `0x1f`, or a time in a format that `parseTime` accepts. */
 export function parseMoment(text: string, nowMs = Date.now()): Moment {
   const hex = /^0x0*([0-9a-f]{1,14})$/i.exec(text)?.[1];
   if (hex !== undefined && zxidFromHex(hex) < ZXID_MAX) return { zxid: zxidFromHex(hex) };

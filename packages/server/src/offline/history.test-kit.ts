@@ -24,7 +24,7 @@ export interface Creation {
   readonly path: string;
   readonly data?: string;
   readonly acl?: readonly Acl[];
-  /** Owner of an ephemeral; there is no such session. */
+  /** The owner of an ephemeral znode. The session itself is not created. */
   readonly session?: number;
   /** The sequence counter of the parent afterwards. */
   readonly parentCversion?: number;
@@ -33,7 +33,7 @@ export interface Creation {
 export interface HistoryOptions {
   readonly isEnsemble?: boolean;
   readonly acceptedEpoch?: number;
-  /** Takes a snapshot at the end, with this digest in place of the right one when it is given. */
+  /** With `takesSnapshot`, the final snapshot records this digest instead of the correct one. */
   readonly snapshotDigest?: Omit<StateDigest, 'zxid'>;
   readonly takesSnapshot?: boolean;
 }

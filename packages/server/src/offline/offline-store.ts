@@ -33,10 +33,10 @@ interface StoreEvent {
 }
 
 export interface StoreOptions {
-  /** Its listener is replaced. */
+  /** The store replaces the listener in these options with its own. */
   readonly storage: StorageOptions;
   readonly state: StateOptions;
-  /** A damaged history is not a failure: see `Storage.damage`. */
+  /** If true, a damaged history does not fail recovery; see `Storage.damage`. */
   readonly toleratesDamage?: boolean;
 }
 
@@ -57,7 +57,7 @@ export function anyOptions(): StoreOptions {
   };
 }
 
-/** Remembers what the snapshot was, and counts what the log adds to it. */
+/** Records the loaded snapshot's zxids, and counts the transactions replayed on top of it. */
 export class CountingRecovery extends StateRecovery {
   count = 0;
   baseZxid = ZXID_NONE;

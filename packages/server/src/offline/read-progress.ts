@@ -11,7 +11,7 @@ export class ReadProgress {
   #dueMs = performance.now() + FIRST_MS;
   #bytes = 0;
 
-  /** The same files; reads from them are counted. */
+  /** Wraps a reader so that its reads count towards the progress. */
   readonly watch = (reader: DiskReader): DiskReader => ({
     decompressors: reader.decompressors,
     list: (directory) => reader.list(directory),

@@ -21,9 +21,9 @@ export interface StoredState {
   readonly state: ReplicatedState;
   /** The time of the last transaction in ms since 1970; null if unknown. */
   readonly timeMs: number | null;
-  /** The highest epoch that its servers are known to have reached. */
+  /** The highest epoch that the backed-up servers are known to have reached. */
   readonly epoch: number;
-  /** For the operator, such as what could not be checked. */
+  /** Notes for the operator, such as what could not be checked. */
   readonly notes: readonly string[];
   /** Damage in files that this state does not depend on. */
   readonly damage: readonly string[];
@@ -98,8 +98,8 @@ export async function loadHistory(place: string, moment: Moment | null): Promise
 }
 
 /**
- * The search for a moment also stops at damage or at a gap, where earlier transactions may have
- * been. So the history must be intact up to the next transaction, or to its end.
+ * Checks that the history is intact up to the next transaction, or to its end. The search for a
+ * point in time also stops at damage or at a gap, which may hide transactions before that point.
  */
 async function assertNothingLost(
   place: string,

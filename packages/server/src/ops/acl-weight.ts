@@ -14,7 +14,7 @@ import { ACL_ENTRY_BYTES, ACL_TEXT_COPIES, type Database } from './database.ts';
 const SHARED_ENTRIES_MAX = 32;
 
 export class AclWeight {
-  /** What the expansion of `auth` entries adds to the transaction. */
+  /** The bytes that the expansion of `auth` entries adds to the transaction. */
   expansionBytes = 0;
   /** The number of entries in lists that no znode uses yet. */
   newEntryCount = 0;

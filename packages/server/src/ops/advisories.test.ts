@@ -40,7 +40,7 @@ const OWNER_ID = { scheme: 'digest', id: 'owner:hash' };
 const OWNER: Who = { ...BOB, identities: [OWNER_ID] };
 const PRIVATE = { acl: [{ perms: Perms.ALL, ...OWNER_ID }] };
 
-/** A connection of the owner, and one without any permission on the owner's znodes. */
+/** Returns two watchers: the owner, and a stranger with no permission on the owner's znodes. */
 function watchersOf(fixture: StateFixture) {
   const [owner, stranger] = [new TestWatcher(1, OWNER.identities), new TestWatcher(2)];
   for (const watcher of [owner, stranger]) fixture.state.addWatcher(watcher);

@@ -133,7 +133,7 @@ function ipEntry(id: string): Acl {
   return { perms: 1, scheme: 'ip', id };
 }
 
-/** What becomes of an ACL: the same by create and by setACL. */
+/** Returns the stored ACL or the error, and asserts that create and setACL agree. */
 function stored(acl: readonly Acl[], identities: readonly Id[]): string | readonly Acl[] {
   const fixture = new StateFixture();
   fixture.create('/old');
@@ -169,7 +169,7 @@ test('an ACL too large for a transaction is refused before it is serialized', ()
   const fixUp = new AclFixUp(new AuthProviders(HASHES, ''), 1 << 20);
   const identities = Array.from({ length: 127 }, (_, n) => ({ scheme: 'digest', id: `u${n}:p` }));
   const acl = Array.from({ length: 65_000 }, (_, perms) => ({ ...AUTH, perms }));
-  // Processor time: what others do on the machine is not counted.
+  // Measure CPU time, so that other load on the machine does not count.
   const began = process.cpuUsage();
   assert.equal(fixUp.run(acl, identities), ErrorCode.MARSHALLINGERROR);
   const { user, system } = process.cpuUsage(began);
@@ -230,7 +230,7 @@ test('validation and matching of ip ids', () => {
   const provider = new AuthProviders(HASHES, '').find('ip');
   assert.ok(provider !== undefined);
   const rows: readonly [string, boolean, string, boolean][] = [
-    // ACL id, valid, connection, matches.
+    // Columns: ACL id, whether it is valid, client address, whether they match.
     ['10.0.0.1', true, '10.0.0.1', true],
     ['10.0.0.1', true, '10.0.0.2', false],
     ['10.0.0.1/32', true, '10.0.0.1', true],

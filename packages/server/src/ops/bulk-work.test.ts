@@ -10,7 +10,7 @@ import { keeperFixture } from './keeper-fixture.test-kit.ts';
 import { ALICE, StateFixture, TestWatcher } from './state-fixture.test-kit.ts';
 
 const CHILDREN = 600;
-/** The work that the turn has left before it is a long one. */
+/** The units of work that remain before the turn counts as long. */
 const ROOM = 30;
 const EPHEMERAL = 1;
 

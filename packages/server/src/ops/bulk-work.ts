@@ -11,7 +11,7 @@ export const LONG_TURN_WORK = 10_000;
 const VISITS_PER_UNIT = 16;
 /** This many bytes are copied, checksummed and sent in the time of one unit. */
 const BYTES_PER_UNIT = 1024;
-/** A transaction up to this size is ordinary. */
+/** Transactions up to this size are not counted as bulk work. */
 const ORDINARY_BYTES_MAX = 1 << 20;
 /** The clock is read once for this many operations. */
 const OPERATIONS_PER_CHECK = 8;
@@ -19,7 +19,7 @@ const OPERATIONS_PER_CHECK = 8;
 export class BulkWork {
   /** Called at most once per turn, in the middle of an operation. It must not access the state. */
   onLongTurn: () => void = () => undefined;
-  /** Whether the turn has already lasted long. It detects work that nothing has counted. */
+  /** Whether the turn has already run long. This catches work that was not declared. */
   isTurnSlow: () => boolean = () => false;
   #work = 0;
   #operationCount = 0;

@@ -19,7 +19,7 @@ import type { PendingNode } from './pending-node.ts';
 import type { PrepareContext } from './prepare-context.ts';
 import { replyNothing } from './reply.ts';
 
-/** Ending a session, with its log line and its connection, in units of `BulkWork`. */
+/** The cost of closing a session, including its log line and connection, in `BulkWork` units. */
 const SESSION_WORK = 4;
 /** With more ephemerals, a pending record for each could take more memory than the tree has. */
 export const RECORDED_EPHEMERALS_MAX = 2000;

@@ -95,7 +95,7 @@ test('create returns the error code of the first failed check', () => {
   }
 });
 
-/** Every operation that makes a znode, with what it needs to do so. */
+/** Every create opcode, with the options that it requires. */
 const CREATES: readonly CreateOptions[] = [
   { opcode: OpCode.create },
   { opcode: OpCode.create2 },
@@ -103,7 +103,7 @@ const CREATES: readonly CreateOptions[] = [
   { opcode: OpCode.createTTL, flags: 5, ttlMs: 9 },
 ];
 
-/** The code by which each of them refuses, when it is one. */
+/** Tries every create opcode, and returns the distinct result codes joined by " or ". */
 function refusalOfCreates(fixture: StateFixture, path: string, acl = worldAcl(31)): string {
   const codes = CREATES.map((options) => {
     return fixture.write(options.opcode ?? 0, createBody(path, { ...options, acl })).err;
@@ -203,7 +203,7 @@ test('trap 41: containers and TTL znodes store an ephemeralOwner, but report it 
     const reply = fixture.state.operations.isWrite(opcode)
       ? fixture.write(opcode, body)
       : fixture.read(opcode, body);
-    // Wherever there is a Stat it stands at the end.
+    // If the reply has a Stat, it is the last field.
     const r = reader(reply);
     r.skip(r.remaining() - STAT_BYTES);
     const { ephemeralOwnerHi, ephemeralOwnerLo } = readStat(r);
@@ -325,7 +325,7 @@ test('trap 36: perms of any value are accepted and stored', () => {
   const odd = [999, 32, -1, -0x80000000, 0].flatMap(worldAcl);
   const kept = (): unknown => readAclVector(reader(fixture.read(OpCode.getACL, pathBody('/odd'))));
   fixture.create('/odd', { acl: odd });
-  // Some of them let anyone read and write it.
+  // Some of these values let anyone read and change the ACL.
   assert.deepEqual(kept(), odd);
   assert.equal(fixture.write(OpCode.setACL, setAclBody('/odd', odd.toReversed())).err, 'OK');
   assert.deepEqual(kept(), odd.toReversed());

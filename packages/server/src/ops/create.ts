@@ -111,7 +111,7 @@ function prepare(p: PrepareContext, opcode: number): number {
   return ErrorCode.OK;
 }
 
-/** The counter stops at its maximum, so that number may already have been used. */
+/** Rejects the create: the counter has stopped at its maximum, which may already have been used. */
 function refuseSequence(p: PrepareContext, { path }: PendingNode): number {
   const message =
     `Refusing a sequential create under "${path}": its sequence counter has reached ` +
@@ -242,7 +242,7 @@ function plant(
     timeMs,
   );
   if (code === ErrorCode.NODEEXISTS && type === OpCode.create) {
-    // Only a fuzzy snapshot can be ahead of its log: the parent still gets this create's counters.
+    // The znode came from a fuzzy snapshot. The parent must still get this create's counters.
     tree.raiseParent(parentPath(path), parentCversion, zxid);
   }
   if (code !== ErrorCode.OK) return code;

@@ -59,7 +59,7 @@ export class Database {
   onLimit: ((kind: string, subject: string, message: string) => void) | null = null;
   /** Called when a hard quota rejects a write. */
   onQuotaRefusal: ((quota: string) => void) | null = null;
-  /** The largest reply with many znodes that the available memory allows. */
+  /** The size limit that available memory imposes on a reply with data from many znodes. */
   replyRoomBytes = Number.POSITIVE_INFINITY;
   readonly watches: WatchTable;
   readonly events: WatchEvents;

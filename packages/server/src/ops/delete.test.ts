@@ -36,7 +36,7 @@ import {
 
 type Row = readonly [string, ErrorName, Body, Who?];
 
-/** Every row changes nothing: its first failing check gives the code. */
+/** Asserts that each row returns the code of its first failing check and changes nothing. */
 function checkRows(fixture: StateFixture, opcode: number, rows: readonly Row[]): void {
   for (const [name, expected, body, who] of rows) {
     const before = fixture.dump();
@@ -84,7 +84,7 @@ test('trap 34: delete checks the ACL of the parent, not that of the znode', () =
   fixture.create('/p/e', { acl: worldAcl(0), flags: CreateMode.EPHEMERAL });
   fixture.create('/p/d', { acl: worldAcl(31) });
   fixture.write(OpCode.setACL, setAclBody('/p', worldAcl(8 | 16)));
-  // One is the ephemeral of another session.
+  // One of these znodes is another session's ephemeral.
   for (const path of ['/p/c', '/p/e']) {
     fixture.delete(path, BOB);
     assert.equal(fixture.stat(path), null);
@@ -141,7 +141,7 @@ test('setData changes data, version, mzxid and mtime only, and replies with the 
   assert.equal(fixture.mustStat('/p/n').dataLength, 0);
 });
 
-/** What asks for a version: of the data, or of the ACL. */
+/** The operations that take an expected data version or ACL version. */
 const VERSIONED: readonly [opcode: number, body: (version: number) => Body][] = [
   [OpCode.setData, (version) => setDataBody('/n', '', version)],
   [OpCode.delete, (version) => pathVersionBody('/n', version)],
@@ -179,7 +179,7 @@ test('trap 26: a version wraps at 32 bits, and skips the wildcard value -1', () 
   for (const [found, next] of [
     [0x7fffffff, -0x80000000],
     [-2, 0],
-    // As a server before 3.10 may have left it.
+    // A server before 3.10 may have stored version -1.
     [-1, 0],
   ] as const) {
     const fixture = bedOfVersion(found);

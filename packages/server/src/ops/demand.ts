@@ -24,7 +24,7 @@ import type { Database } from './database.ts';
 import type { PendingChanges } from './pending-changes.ts';
 import type { OpRequest } from './request.ts';
 
-/** Bits, so that a set of refused demands is one number. Members exchange such sets. */
+/** Bit flags, so that a set of refused demands fits in one number. Members exchange such sets. */
 export const Demand = {
   /** Sessions and reconfiguration: never refused. */
   ESSENTIAL: 0,
@@ -38,7 +38,7 @@ export const Demand = {
   RESERVE: 8,
   /** Deletes of existing znodes, which are rejected only if the log write would fail. */
   DELETION: 16,
-  /** Adds data and frees as much elsewhere. The gaps that it leaves may enlarge the process. */
+  /** Adds data and frees as much elsewhere. Fragmentation may still increase memory use. */
   EXCHANGE: 32,
 } as const;
 
@@ -97,7 +97,7 @@ export function demandOf(
     return isSmall && isTransient && hasReserve ? Demand.RESERVE : Demand.GROWING;
   }
   if (tally.growthBytes < 0 && tally.isDeletion) return Demand.DELETION;
-  // Whether other parts offset a growing one is an estimate. The reserve bounds its error.
+  // Whether other operations offset a growing one is only estimated. The reserve bounds the error.
   const ofParts = tally.hasGrowingPart ? Demand.RESERVE | Demand.EXCHANGE : 0;
   const ofMove = tally.movesData ? Demand.EXCHANGE : 0;
   return (isSmall ? Demand.NEUTRAL : Demand.BULKY) | ofParts | ofMove;
@@ -114,7 +114,7 @@ export function partCountOf(database: Database, { opcode, buffer, start, end }: 
   ).addMulti();
 }
 
-/** What a write may take in memory beyond its own bytes, until it is applied. */
+/** Returns the memory that a write may need until it is applied, in addition to its request. */
 export function hiddenBytesOf(database: Database, request: OpRequest): number {
   const { opcode, buffer, start, end } = request;
   if (opcode === OpCode.closeSession) return sessionBytesOf(database, request);
@@ -138,14 +138,14 @@ function sessionBytesOf({ tree, options }: Database, { sessionHi, sessionLo }: O
   return 2 * pathBytes + count * PENDING_ZNODE_BYTES;
 }
 
-/** What the close of one large session can take: a pending znode for each ephemeral's parent. */
+/** Returns the memory needed to close one large session: a pending znode per ephemeral's parent. */
 export function closingBytesOf({ tree }: Database): number {
   const count = tree.totalEphemeralCount;
   return Math.min(count, tree.nodes.count - count) * PENDING_ZNODE_BYTES;
 }
 
 class Tally {
-  /** The most znodes that its recursive deletes may remove. */
+  /** The maximum number of znodes that the write's recursive deletes may remove. */
   recursiveCount = 0;
   growthBytes = 0;
   hasGrowingPart = false;
@@ -230,7 +230,7 @@ class Tally {
     const flags = r.int();
     if (opcode === OpCode.createTTL) r.long();
     this.isDeletion = false;
-    // It will fail with NODEEXISTS, which applications rely on when they start.
+    // The create will fail with NODEEXISTS, which applications rely on at startup.
     if (exists && !isSequentialMode(flags)) return;
     this.growthBytes += aclStart - start - LENGTHS_BYTES + ZNODE_BYTES;
     const end = r.position;

@@ -13,7 +13,7 @@ import { epochOf, ZXID_NONE } from '@zabra/protocol';
  */
 export const Standing = { OUTDATED: -1, CONTRADICTED: 0, UNKNOWN: 1, MATCHED: 2 } as const;
 
-/** Transactions between these two may be missing: mismatches began right after them. */
+/** A zxid range that may be missing from the history, because mismatches began right after it. */
 export interface SuspectedGap {
   readonly afterZxid: number;
   readonly beforeZxid: number;
@@ -28,7 +28,7 @@ export class DigestAgreement {
   /** The start of the current run of mismatches; ZXID_NONE if the last digest matched. */
   mismatchingSinceZxid: number = ZXID_NONE;
   gap: SuspectedGap | null = null;
-  /** A snapshot has shown that nothing is missing before this zxid. It outlasts a reload. */
+  /** A snapshot has shown that nothing is missing before this zxid. The value survives a reload. */
   clearedGapZxid: number = ZXID_NONE;
   standing: number = Standing.UNKNOWN;
   /** The point at which the tree was loaded from a leader's snapshot. Digest halves are int32. */
@@ -37,11 +37,11 @@ export class DigestAgreement {
   readonly agreed = { ...NOWHERE };
   /** An epoch that we led or whose leader's tree we copied, so its digests prove nothing. */
   dependentEpoch = -1;
-  /** A mismatch is referred to the other members, so it does not count against this server. */
+  /** If true, the other members arbitrate a mismatch, so it does not count against this server. */
   isDisputable = false;
   /** Whether our digest differs from another member's and the dispute is still undecided. */
   isDisputed = false;
-  /** Another match would change nothing but `agreed`, which the caller may then set itself. */
+  /** True if another match would change only `agreed`, so the caller may update that directly. */
   isSteady = false;
   /** The epoch change since the last comparison, if any. */
   #boundary: SuspectedGap | null = null;
@@ -50,12 +50,12 @@ export class DigestAgreement {
     return this.mismatchingSinceZxid !== ZXID_NONE;
   }
 
-  /** The state must not be served, not even to read-only clients. */
+  /** If true, the state must not be served, not even to read-only clients. */
   get isInDoubt(): boolean {
     return this.gap !== null || this.isDisputed;
   }
 
-  /** The first transaction of an epoch was applied. */
+  /** Called when the first transaction of an epoch has been applied. */
   onEpoch(lastZxid: number, zxid: number): void {
     this.isSteady = false;
     this.#boundary = { afterZxid: this.#boundary?.afterZxid ?? lastZxid, beforeZxid: zxid };

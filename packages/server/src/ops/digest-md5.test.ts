@@ -42,7 +42,7 @@ test('an exchange recorded between Apache 3.9.5 and its client is reproduced', (
   assert.equal(exchange.userName, 'bob');
 });
 
-/** What a client says, but for what a row changes. */
+/** Overrides for the fields of the client's default response. */
 interface Says {
   readonly user?: string;
   readonly password?: string;

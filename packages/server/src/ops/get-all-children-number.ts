@@ -13,7 +13,7 @@ import type { ReadContext } from './read-context.ts';
 
 const PERMISSION: Permission = { perms: Perms.READ, on: 'znode' };
 
-/** Length of `/`; its alias is empty. */
+/** The length of `/`. The empty path is an alias for the root. */
 const ROOT_PATH_BYTES = 1;
 /** The size of a subtree is not known before the walk, so it is charged in steps. */
 const VISITS_AT_ONCE = 64;

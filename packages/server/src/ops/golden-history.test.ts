@@ -45,7 +45,7 @@ const WHOLE_HISTORIES = [
   'split-dirs',
   'standalone',
 ];
-/** Data sets with plain snapshots, from each of which the rest of the log must lead to the end. */
+/** Data sets with uncompressed snapshots. Replay from each snapshot must give the final state. */
 const SNAPSHOTS = [
   'extended',
   'live-sessions-snapshot',
@@ -84,7 +84,7 @@ function files(name: string, kind: 'log' | 'snapshot'): URL[] {
     .map((file) => new URL(file, folder));
 }
 
-/** Replays everything past the state's zxid; returns how many transactions that were. */
+/** Replays all transactions after the state's zxid, and returns their number. */
 function replayLogs(state: ReplicatedState, name: string): number {
   let count = 0;
   for (const url of files(name, 'log')) {
@@ -138,7 +138,7 @@ function checkZnode(state: ReplicatedState, { path, data, stat }: GoldenZnode): 
   }
   const owner = `0x${int64Hex(ours.ephemeralOwnerHi, ours.ephemeralOwnerLo)}`;
   assert.equal(owner, stat['ephemeralOwner'], `owner of ${path}`);
-  // A member of an ensemble sets the time of its configuration itself.
+  // Each ensemble member sets the mtime of the configuration znode locally.
   if (path !== '/zookeeper/config') assert.equal(ours.mtimeMs, stat['mtime'], path);
 }
 
@@ -160,7 +160,7 @@ for (const name of WHOLE_HISTORIES) {
   });
 }
 
-/** The zxid of the digest section, up to which a snapshot may be ahead of its name. */
+/** Returns the digest section's zxid, up to which a fuzzy snapshot may include changes. */
 function digestZxid(bytes: Uint8Array, bodyEnd: number, zxid: number): number {
   const sealBytes = 13;
   const r = new JuteReader().reset(bytes, bodyEnd, bytes.length);

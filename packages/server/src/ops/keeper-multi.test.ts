@@ -144,7 +144,7 @@ test('only the failing operation reports its error, and everything is rolled bac
     const plain = multi(fixture, set('/s'), op, set('/s'));
     assert.deepEqual(results(fixture.commit(plain)), ['error 0', `error ${code}`, 'error -2']);
     assert.equal(txnText(plain.entry), `multi 5 /s, -1 ${code}, -1 -2`);
-    // Two deletes before the refusal: one part for each operation all the same.
+    // Although two deletes precede the failure, there is one sub-transaction per operation.
     const behind = multi(fixture, remove('/r'), createIf('/s'), op, set('/s'));
     const expected = ['error 0', 'error 0', `error ${code}`, 'error -2'];
     assert.deepEqual(results(fixture.commit(behind)), expected);
@@ -177,7 +177,7 @@ test('any leader refuses a Keeper multi forwarded by a server with the extension
     const body = multiBody([create('/b'), op]);
     assert.equal(formOf(off.state, off.request(OpCode.multi, body)), MultiForm.LOGGED_FAULT);
     assert.equal(formOf(on.state, on.request(OpCode.multi, body)), MultiForm.SOUND);
-    // What it forwards in place of such a body.
+    // A server with the extensions disabled forwards an empty body instead.
     const prepared = on.prepare(OpCode.multi, () => undefined);
     assert.equal(txnText(prepared.entry), 'error -5');
     assert.equal(on.commit(prepared).err, 'MARSHALLINGERROR');

@@ -112,7 +112,7 @@ test('listing the type, Stat or data of a child requires READ on that child', ()
   const rows: readonly [number, Body, ErrorName][] = [
     [FILTERED, filteredBody('/p'), 'OK'],
     [FILTERED, filteredBody('/p', { listType: 1 }), 'NOAUTH'],
-    // Which children are ephemeral is not known to who may not read them either.
+    // Without READ on the children, a client must not learn which of them are ephemeral either.
     [FILTERED, filteredBody('/p', { listType: 2 }), 'NOAUTH'],
     [WITH_DATA, listBody('/p'), 'OK'],
     [WITH_DATA, listBody('/p', { withStat: true }), 'NOAUTH'],
@@ -204,7 +204,7 @@ test('multiRead accepts every read of a znode, and sets watches for a Keeper cli
   const results = readMultiResponse(reader(reply)) ?? assert.fail('it cannot be decoded');
   assert.deepEqual(
     results.map(({ type }) => type),
-    // A filtered list has the number of the list that its reply is.
+    // A filteredList result is labeled getChildren2 (12), which has the same reply format.
     [4, -1, 3, 8, 12, 12, 506, 4],
   );
   assert.deepEqual(results[1], { type: -1, err: -101 });
@@ -230,7 +230,7 @@ test('a failed read in a multiRead is encoded in a form that its client can deco
   ];
   for (const [watcher, op, hex] of asks) {
     fixture.state.addWatcher(watcher);
-    // Every client of Keeper begins with this, on each of its connections.
+    // Every Keeper client starts each connection with this read.
     const flags = pathWatchBody('/keeper/feature_flags');
     if (hex !== apache) fixture.read(OpCode.getData, flags, ALICE, watcher);
     const { body } = fixture.read(OpCode.multiRead, multiBody([op]), ALICE, watcher);

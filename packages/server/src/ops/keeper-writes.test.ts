@@ -209,7 +209,7 @@ test('removeRecursive makes the checks of each delete, and protects built-in zno
     ['/closed/missing', 'NOAUTH'],
     ['/q', 'NOAUTH'],
     ['/q/inner', 'NOAUTH'],
-    // Its ACL says nothing about its own end; that of its parent does.
+    // Deleting a znode depends on its parent's ACL, not on its own.
     ['/p', 'OK'],
   ];
   for (const [path, code] of rows) {
@@ -261,7 +261,7 @@ function grow(fixture: StateFixture, steps: Growth): void {
   }
 }
 
-/** What a client of Apache would send: the deletes that it takes, from what it sees. */
+/** Returns the deletes that an Apache client would send to remove the subtree as it sees it. */
 function deletesOf(fixture: StateFixture, root: string): MultiOp[] {
   const { nodes } = fixture.state.database.tree;
   const ref = nodes.find(root);

@@ -18,9 +18,7 @@ import type { ReadContext } from './read-context.ts';
 
 const HEADER_BYTES = 9;
 
-/**
- * For each read that Apache allows in a multiRead, the request's size after path and watch flag.
- */
+/** Maps each read that Apache allows in a multiRead to its size after the path and watch flag. */
 const APACHE_READS: ReadonlyMap<number, number> = new Map([
   [OpCode.getData, 0],
   [OpCode.getChildren, 0],
@@ -72,7 +70,7 @@ function read(
 /** Returns false if the read fails the whole request, as a null path does. */
 function readOne(c: ReadContext, op: ReadOperation, isKeeper: boolean, w: JuteWriter): boolean {
   const start = w.position;
-  // Keeper labels a filtered list's result with the opcode of the list that has the same reply.
+  // Keeper labels a filteredList result as getChildren2, which has the same reply format.
   const type = op.opcode === OpCode.filteredList ? OpCode.getChildren2 : op.opcode;
   writeMultiHeader(w, type, false, ErrorCode.OK);
   const code = op.read(c, w);

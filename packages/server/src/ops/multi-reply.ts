@@ -93,9 +93,7 @@ export function writeRefusedMulti(w: JuteWriter, partCount: number, code: number
   writeMultiHeader(w, OpCode.error, true, -1);
 }
 
-/**
- * Finds the last part of a removal that starts at `first`. Its own path is deleted last, if at all.
- */
+/** Finds the last part of the removeRecursive at `first`, which deletes `path` last, if at all. */
 function lastPart(subs: readonly SubResult[], first: number, path: string): number {
   let last = first;
   while (last < subs.length && isDelete(subs[last]) && subs[last]?.path !== path) last++;

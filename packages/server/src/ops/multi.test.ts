@@ -253,7 +253,7 @@ function readBody(path: string): Body {
   };
 }
 
-/** The last column: a refusal that has a place in the log. */
+/** The last column is true if the failure is logged as a transaction. */
 const UNDECODABLE: readonly [string, Body, boolean][] = [
   ['nothing', NO_BODY, true],
   ['no end', rawMulti(OpCode.create, createBody('/a'), false), true],
@@ -377,7 +377,7 @@ test('a multi that sets znode A, then B, then A keeps the digest correct', () =>
   const fixture = new StateFixture();
   fixture.create('/a');
   const ops = [setOp('/a', 'first'), createOp('/b', 0, OpCode.create), setOp('/a', 'second')];
-  // The fixture compares the digest of the tree with the one that was foretold.
+  // The fixture compares the tree digest with the predicted one.
   assert.equal(fixture.write(OpCode.multi, multiBody(ops)).err, 'OK');
   assert.equal(fixture.mustStat('/a').version, 2);
 });

@@ -94,7 +94,7 @@ export class Multi {
         const opStart = r.position;
         refusal = prepareSub(p, op);
         if (refusal === ErrorCode.OK) continue;
-        // There must be one part per operation, which already holds if each earlier one wrote one.
+        // A failed multi needs one part per operation, but an earlier one may have written several.
         if (subs.count !== count - 1) replaceParts(p, count - 1);
         subs.error(refusal);
         r.position = opStart;
@@ -199,7 +199,7 @@ function prepareSub(p: PrepareContext, op: WriteOperation): number {
   return code;
 }
 
-/** The parts will not be applied, so their results only need to report that. */
+/** Replaces the sub-transactions, which will not be applied, with `count` OK error entries. */
 function replaceParts(p: PrepareContext, count: number): void {
   p.subs.clear();
   for (let index = 0; index < count; index++) p.subs.error(ErrorCode.OK);

@@ -23,12 +23,12 @@ import { KeeperNodes } from './keeper-nodes.ts';
 import type { OperationFacts } from './operation-facts.ts';
 import { OperationTable } from './table.ts';
 
-/** Of every operation that any server has. */
+/** The metadata of all operations, including Keeper's. */
 export const FACTS: readonly OperationFacts[] = new OperationTable(
   new KeeperNodes({ availabilityZone: '' }),
 ).facts();
 
-/** Which requests are meant. */
+/** For each category of general error, whether it applies to an opcode. */
 const IS_REFUSED: Readonly<Record<Refused, (opcode: number) => boolean>> = {
   any: () => true,
   foreign: (opcode) => isKeeperOp(opcode) || !factsOf(opcode).some(isForClients),
@@ -52,7 +52,7 @@ function isForClients(facts: OperationFacts): boolean {
   return !('admission' in facts) || facts.admission === 'client';
 }
 
-/** Whether a reply may have that code: the operation says so, or the table of general refusals. */
+/** Whether the operation's metadata or the table of general errors allows this code in a reply. */
 export function mayAnswer(opcode: number, code: number): boolean {
   if (code === ErrorCode.OK) return true;
   const errors: readonly number[] = factsOf(opcode).flatMap((facts) => facts.errors);
@@ -74,7 +74,7 @@ export function checkAnswer(opcode: number, code: number): void {
 export function checkBody(opcode: number, part: 'request' | 'reply', r: JuteReader): void {
   const name = opName(opcode) as OpName;
   const body: BodyName = OPERATION_TABLE[name][part];
-  // Lists of operations have tests of their own.
+  // Multi bodies have their own tests.
   if (body === 'multi') return;
   if (body !== 'none') skipRecord(r, body, part === 'request');
   const what = `the ${part} of ${name} is not what the table of operations says: ${body}`;

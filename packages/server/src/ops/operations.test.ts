@@ -42,7 +42,7 @@ import type { StateOptions } from './state-options.ts';
 const OF_THE_PEER: readonly OperationFacts[] = PEER_OPERATIONS;
 const ABOUT_THE_TREE = FACTS.filter((facts) => !OF_THE_PEER.includes(facts));
 
-/** The code by which the operation answers. What stands in a multi only is asked for in one. */
+/** Runs the operation, inside a multi if it is valid only there, and returns its result code. */
 function answerOf(fixture: StateFixture, facts: OperationFacts, body: Body): ErrorName {
   const { opcode } = facts;
   if ('admission' in facts && facts.admission === 'sub') {
@@ -65,7 +65,7 @@ const reconfigBody: Body = (w) => {
   writeReconfigRequest(w, { ...nothing, curConfigId: -1 });
 };
 
-/** A request for the operation that is about that path, and nothing against it. */
+/** For each operation, builds an otherwise valid request for the given path. */
 const ABOUT: Readonly<Partial<Record<OpName, (path: string) => Body>>> = {
   create: createBody,
   create2: createBody,
@@ -96,7 +96,7 @@ function about(opcode: number, path: string): Body {
   return body(path);
 }
 
-/** In which every refusal but those of the configuration can be had. */
+/** Returns a fixture that can produce every error except those that depend on the configuration. */
 function bedWithAll(options: Partial<StateOptions> = {}): StateFixture {
   const fixture = keeperFixture({ enforceQuota: true, extendedTypes: true, ...options });
   fixture.create('/open', { data: '12345' });
@@ -127,7 +127,7 @@ const CREATES: readonly OpName[] = [
   'createIfNotExists',
 ];
 
-/** Ways to be refused that many operations share. */
+/** Returns the error cases that many operations share. */
 function commonRefusals(name: OpName): Refusal[] {
   const opcode = OpCode[name];
   const missing = CREATES.includes(name) ? '/missing/a' : '/missing';
@@ -152,7 +152,7 @@ function createRefusals(name: OpName): Refusal[] {
   ];
 }
 
-/** Of a server that may be reconfigured, judged so. */
+/** Returns the error cases of reconfig, using a stub validator on a server that allows reconfig. */
 function reconfigRefusals(): Refusal[] {
   const evaluated = (code: ErrorCode) => (): StateFixture => {
     const fixture = bedWithAll({ reconfigEnabled: true });
@@ -248,7 +248,7 @@ test('requests and replies use the records named in the table of operations', ()
     const body = about(opcode, isNew ? '/new' : opcode === OpCode.deleteContainer ? '/c' : '/p');
     const { buffer, start, end } = fixture.request(opcode, body);
     checkBody(opcode, 'request', new JuteReader().reset(buffer, start, end));
-    // What stands in a multi only has no reply of its own.
+    // An operation that is valid only inside a multi has no reply of its own.
     if ('admission' in facts && facts.admission === 'sub') continue;
     const reply = fixture.state.operations.isWrite(opcode)
       ? fixture.write(opcode, body)

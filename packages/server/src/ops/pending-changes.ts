@@ -33,7 +33,7 @@ export interface TreeHolder {
 
 interface Undo {
   readonly node: PendingNode;
-  /** Null when the overlay did not hold the node before. */
+  /** Null if the node had no pending change before. */
   readonly before: PendingNode | null;
 }
 
@@ -44,11 +44,11 @@ export class PendingChanges {
   readonly #nodes = new Map<string, PendingNode>();
   /** The pending nodes that will exist and have an owner: ephemerals, containers and the like. */
   readonly #owned = new Set<PendingNode>();
-  /** Sessions whose committed ephemerals are gone after `zxid`, without a record for each. */
+  /** Sessions whose committed ephemerals are deleted at `zxid`, with no record per ephemeral. */
   #closed: { readonly hi: number; readonly lo: number; readonly zxid: number }[] = [];
   #queueNodes: PendingNode[] = [];
   #queueZxids: number[] = [];
-  /** CRC-32 over path and data after each change that brought data, else CRC_UNKNOWN. */
+  /** For each change that sets data, the CRC-32 of path and data; otherwise CRC_UNKNOWN. */
   #queueCrcs: number[] = [];
   #queueHead = 0;
   /** The number of the first entry. Entries keep their numbers when the queue is compacted. */
@@ -146,14 +146,14 @@ export class PendingChanges {
     node.contentCrc = this.#digestEnabled
       ? contentCrc(node.path, data, start, length)
       : CRC_UNKNOWN;
-    // A multi may have changed other nodes since this one. Its latest content is what counts.
+    // Update this node's latest queue entry. In a multi, that may not be the last in the queue.
     this.#queueCrcs[node.queueNumber - this.#queueBase] = node.contentCrc;
     this.seal(node);
   }
 
   /**
-   * The CRC-32 over path and data after transaction `zxid`, the next one to be applied, so that a
-   * server which prepared it does not read the data twice; or CRC_UNKNOWN.
+   * Returns the CRC-32 of path and data after `zxid`, the next transaction to apply, or
+   * CRC_UNKNOWN. This saves the server that prepared the transaction from reading the data twice.
    */
   contentCrcAt(zxid: number, path: string): number {
     const head = this.#queueHead;
@@ -232,7 +232,7 @@ export class PendingChanges {
     for (const node of this.#owned) if (node.ownerHi === hi && node.ownerLo === lo) visit(node);
   }
 
-  /** Starts recording changes for `rollBack`, until that or `keep` is called. */
+  /** Starts recording undo information, until `rollBack` or `keep` is called. */
   beginMulti(): void {
     this.#undo = [];
     this.#undoQueueLength = this.#queueNodes.length;

@@ -10,11 +10,11 @@ export class PendingNode {
   readonly path: string;
   /** False for a tombstone. */
   exists = false;
-  /** True once the overlay holds it. */
+  /** True while the node is stored in `PendingChanges`. */
   held = false;
   /** The zxid of the last pending change. */
   zxid = 0;
-  /** The number of that change in the overlay's queue. */
+  /** The number of that change in the queue of `PendingChanges`. */
   queueNumber = 0;
   czxid = 0;
   mzxid = 0;

@@ -39,7 +39,7 @@ interface Step {
   readonly opcode: number;
   readonly body: Body;
   readonly who: 0 | 1;
-  /** How many prepared transactions are applied behind it, at most. */
+  /** The maximum number of prepared transactions to apply after this step. */
   readonly applied: number;
 }
 
@@ -144,7 +144,7 @@ function createIfRequest([one, text, list, mode]: [
   return createRequest([OpCode.createIfNotExists, one, text, list, mode]);
 }
 
-/** Its bound takes the place of a version. */
+/** The znode limit is encoded in the same position as a version. */
 function removeRequest([one, most]: [string, number]): Request {
   return [OpCode.removeRecursive, pathVersionBody(one, most | 0)];
 }
@@ -180,7 +180,7 @@ interface Outcome {
   readonly reply: string;
 }
 
-/** Sessions that have asked to close are expired from then on, as the session tracker says. */
+/** Like the session tracker, treats a session as expired once it has sent closeSession. */
 class Driver {
   readonly fixture = new StateFixture({ extendedTypes: true });
   readonly outcomes: Outcome[] = [];

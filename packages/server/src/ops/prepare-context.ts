@@ -97,7 +97,7 @@ export class PrepareContext {
     return false;
   }
 
-  /** The request was refused. Clients get only the code, so the log names the limit. */
+  /** Called for a rejected request. Logs an exceeded size limit, as clients get only the code. */
   onRefused(code: number): void {
     const isOversized = this.fixUp.takeOversized() || this.#isOversized;
     if (code !== ErrorCode.MARSHALLINGERROR || !isOversized) return;
@@ -109,7 +109,7 @@ export class PrepareContext {
   }
 }
 
-/** True when a client's expected version lets the operation pass; -1 matches any. */
+/** Whether the client's expected version matches the znode's; -1 matches any. */
 export function isExpected(expected: number, found: number): boolean {
   return expected === -1 || expected === found;
 }

@@ -9,10 +9,10 @@ import { OPERATIONS } from '@zabra/protocol';
 import { FACTS } from './operation-facts.test-kit.ts';
 import { OPERATION_TESTS } from './protocol-tables.test-kit.ts';
 
-/** Sources, seen from the compiled test. */
+/** The package root, resolved from the compiled test. */
 const PACKAGE = fileURLToPath(new URL('../../', import.meta.url));
 
-/** A test with all of its file that it uses; '' when there is none of that name. */
+/** Returns the source of a test and of the declarations it uses; '' if there is no such test. */
 function textOf(file: string, name: string): string {
   const source = fs.readFileSync(path.join(PACKAGE, 'src', file), 'utf8');
   const parts = source.split(/\n(?=(?:const|function|describe|test| {2}it)\b)/);
@@ -31,7 +31,7 @@ test('every test named in the document exists and covers its operation', () => {
   for (const [name, [file, title]] of Object.entries(OPERATION_TESTS)) {
     const text = textOf(file, title);
     assert.notEqual(text, '', `There is no test "${title}" in ${file}`);
-    // Nobody asks for a notification.
+    // A notification is never sent as a request.
     if (name === 'notification') continue;
     assert.match(text, new RegExp(`\\bOpCode\\.${name}\\b`), `"${title}" is not about ${name}`);
   }

@@ -28,9 +28,9 @@ export class QuotaUsage implements QuotaIndex {
   readonly #holder: QuotaHolder;
   /** Paths that have a limits znode; never the root. */
   readonly #paths = new Set<string>();
-  /** The lengths that `#paths` has had; hashing every ancestor of a deep path is quadratic. */
+  /** All path lengths ever in `#paths`. Avoids hashing every ancestor, which is quadratic. */
   readonly #lengths = new Set<number>();
-  /** Null until a quota has been set, so that other servers pay nothing for it. */
+  /** Null until a quota has been set, so that servers without quotas have no overhead. */
   #sizes: SubtreeSizes | null = null;
   readonly #scratch = new JuteWriter(64);
 

@@ -31,7 +31,7 @@ import {
 const LIMITS = 'zookeeper_limits';
 const STATS = 'zookeeper_stats';
 
-/** As the shell sets a quota: the znodes above, the limits, the usage. */
+/** Sets a quota as the shell does: creates the ancestors, the limits znode and the usage znode. */
 function setQuota(fixture: StateFixture, path: string, limits: string): void {
   let parent = '/zookeeper/quota';
   for (const name of path.slice(1).split('/')) {
@@ -152,7 +152,7 @@ test('trap 40: a usage update changes only the length in the Stat, and no digest
   setQuota(fixture, '/q', 'count=9');
   const path = `/zookeeper/quota/q/${STATS}`;
   const before = fixture.mustStat(path);
-  // Read again and again, so that nobody could answer with what the same Stat had before.
+  // Read repeatedly: the Stat never changes, so a reply cached by Stat would be stale.
   const shown = (): string[] => {
     const alone = reader(fixture.read(OpCode.getData, pathWatchBody(path)));
     const ops: MultiOp[] = [{ type: OpCode.getData, request: { path, watch: false } }];
@@ -210,7 +210,7 @@ interface Row {
 
 test('hard limits refuse writes that exceed them, and soft limits do not', () => {
   const rows: readonly Row[] = [
-    // In use: two znodes, 4 bytes; the child would add one of 3, the set put `data` for "1234".
+    // Usage is 2 znodes, 4 bytes. `child` adds a 3-byte znode; `set` replaces "1234" with `data`.
     { limits: 'count=1,bytes=1', child: 'OK', set: 'OK' },
     { limits: 'countHardLimit=3,byteHardLimit=7', child: 'OK', set: 'OK' },
     { limits: 'countHardLimit=2', child: 'QUOTAEXCEEDED', set: 'OK' },

@@ -38,7 +38,7 @@ const NO_REQUEST: OpRequest = {
   identities: [],
 };
 
-/** Buffers up to this size are covered by the bound on all output. */
+/** Buffers up to this size need no memory check, because the overall output limit covers them. */
 const SMALL_BUFFER_BYTES = 2 << 20;
 
 /** Larger than any reply, and still a small integer for V8. */
@@ -129,7 +129,8 @@ export class ReadContext {
   }
 
   /**
-   * Finds the znode at the last path read, and requires any of the bits. Returns OK or an error.
+   * Finds the znode at the last path read, and requires any of the `wanted` permission bits.
+   * Returns OK or an error.
    */
   locate(wanted: number): number {
     const { database, reader } = this;

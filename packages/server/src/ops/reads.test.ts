@@ -53,7 +53,7 @@ test('a read returns the error code of the first failed check', () => {
   fixture.create('/locked', { acl: worldAcl(2 | 4 | 8) });
   fixture.create('/open');
   const rows: readonly [string | null, ErrorName, ErrorName][] = [
-    // Path, code, code of exists.
+    // Columns: path, expected code, expected code for exists.
     [null, 'MARSHALLINGERROR', 'MARSHALLINGERROR'],
     ['/missing', 'NONODE', 'NONODE'],
     ['/open/', 'NONODE', 'NONODE'],
@@ -101,7 +101,7 @@ test('trap 18: a read with trailing bytes succeeds, and a truncated one is undec
       body(w);
       w.int(0);
     };
-    // The two about watches find the one of addWatch.
+    // checkWatches and removeWatches find the watch that addWatch has set.
     const left = opcode === OpCode.checkWatches || opcode === OpCode.removeWatches ? 1 : 0;
     assert.equal(fixture.state.database.watches.pathCount, left);
     const who = opcode === OpCode.addWatch || left === 1 ? watcher : null;
@@ -212,7 +212,7 @@ test('getEphemerals lists the ephemerals of the session that match a string pref
   for (const prefix of [null, '', '  ', '/', ' / ', '\u0001', '\u001f/\0']) {
     assert.deepEqual(list(prefix), all);
   }
-  // Blank is what Java trims, and not what Unicode calls a space.
+  // Whitespace is defined by Java's `trim`, not by Unicode.
   for (const prefix of ['/n', '\u00a0', '\ufeff/', '/\u2003']) assert.deepEqual(list(prefix), []);
 });
 

@@ -282,9 +282,9 @@ test('a digest mismatch is counted and recorded, and changes nothing', () => {
 
 const sequential = createBody('/q/n', { flags: 2 });
 
-/** Each is prepared before any is applied; what is asked for, the code, and the name it gets. */
+/** Requests that are all prepared before any is applied, with the expected code and path. */
 const ON_THEIR_WAY: readonly [opcode: number, body: Body, code: ErrorName, name?: string][] = [
-  // The ACL, of the root and of others.
+  // ACLs of the root and of other znodes.
   [OpCode.setACL, setAclBody('/', worldAcl(31 - 4)), 'OK'],
   [OpCode.create, createBody('/refused'), 'NOAUTH'],
   [OpCode.setACL, setAclBody('/', OPEN_ACL_UNSAFE, 0), 'BADVERSION'],
@@ -295,7 +295,7 @@ const ON_THEIR_WAY: readonly [opcode: number, body: Body, code: ErrorName, name?
   [OpCode.create, createBody('/a'), 'NODEEXISTS'],
   [OpCode.create, createBody('/a/e', { flags: 1 }), 'OK'],
   [OpCode.delete, pathVersionBody('/a', -1), 'NOTEMPTY'],
-  // Whose an ephemeral is: it goes with its session.
+  // Ephemeral ownership: the znode is deleted with its session.
   [OpCode.create, createBody('/a/e/x'), 'NOCHILDRENFOREPHEMERALS'],
   [OpCode.create, createBody('/a/e'), 'NODEEXISTS'],
   [OpCode.closeSession, NO_BODY, 'OK'],
@@ -310,7 +310,7 @@ const ON_THEIR_WAY: readonly [opcode: number, body: Body, code: ErrorName, name?
   [OpCode.create, createBody('/p/c'), 'NONODE'],
   [OpCode.create, createBody('/p'), 'OK'],
   [OpCode.setData, setDataBody('/p', 'y', 0), 'OK'],
-  // The sequence, which a refused multi gives back.
+  // The sequence counter, which a failed multi rolls back.
   [OpCode.create, createBody('/q'), 'OK'],
   [OpCode.create, sequential, 'OK', '/q/n0000000000'],
   [OpCode.create, createBody('/q/plain'), 'OK'],

@@ -9,7 +9,7 @@ import { MultiForm } from './multi-form.ts';
 import type { OpRequest } from './request.ts';
 import type { OperationTable } from './table.ts';
 
-/** For a sync, `reader.rangeEnd` is then the end of its path. */
+/** For a sync, leaves `reader.rangeEnd` at the end of the path. */
 export function formOf(
   operations: OperationTable,
   reader: JuteReader,

@@ -85,7 +85,7 @@ function listBody(w: JuteWriter): void {
   writeListWithDataRequest(w, request);
 }
 
-/** Bytes changed at some places, then cut or lengthened. */
+/** Random corruption: overwrites some bytes, then truncates or extends the input. */
 const damage = fc.record({
   changes: fc.array(fc.tuple(fc.nat(200), fc.nat(255)), { maxLength: 6 }),
   cut: fc.option(fc.nat(60), { nil: 0 }),

@@ -127,7 +127,7 @@ test('super users get the identity that passes every check', () => {
   for (const id of ['CN=a', 'root']) {
     assert.deepEqual(providers.earned({ scheme: 'x509', id }), [{ scheme: 'x509', id }]);
   }
-  // The SASL user `super` is meant by every ACL of its scheme, and has no more than that.
+  // The SASL user `super` matches every `sasl` ACL entry, but gets no superuser identity.
   assert.equal(providers.earned({ scheme: 'sasl', id: 'super' }).length, 1);
 });
 

@@ -26,14 +26,14 @@ test('trap 23: the displayed cversion counts creates and deletes, the suffix onl
   assert.equal(fixture.mustStat('/s').cversion, 2);
   assert.equal(fixture.create('/s/n-', { flags: 2 }), '/s/n-0000000001');
   assert.equal(fixture.mustStat('/s').cversion, 3);
-  // What a snapshot holds is the count of creates.
+  // The cversion in a snapshot counts only creates.
   const { nodes } = fixture.state.database.tree;
   const w = new JuteWriter();
   nodes.writeStatPersisted(nodes.find('/s'), w);
   assert.equal(readStatPersisted(reader({ body: w.toBytes() })).cversion, 2);
 });
 
-/** What is done below /s, and by how much it advances the sequence. */
+/** Operations below /s, and how far each advances the sequence counter. */
 const ADVANCES: readonly [name: string, count: number, act: (fixture: StateFixture) => void][] = [
   ['create', 1, (fixture) => fixture.create('/s/a')],
   ['an ephemeral', 1, (fixture) => fixture.create('/s/e', { flags: 1 })],

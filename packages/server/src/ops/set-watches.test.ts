@@ -16,7 +16,7 @@ interface Lists {
   readonly recursive?: string[];
 }
 
-/** For setWatches without what it has no place for. */
+/** Builds the request body. setWatches omits the persistent and recursive lists. */
 function setWatchesBody(
   relativeZxid: number,
   lists: Lists,

@@ -35,7 +35,7 @@ export const HASHES: Hashes = {
   randomBytes: (count) => Uint8Array.from({ length: count }, (_, index) => index),
 };
 
-/** Of a request as a client may send it to a server with that state. */
+/** Checks whether a server with this state can decode the client's request. */
 export function formOf(state: ReplicatedState, request: OpRequest): MultiForm {
   const { opcode, buffer, start, end } = request;
   const r = new JuteReader().reset(buffer, start, end);
@@ -57,7 +57,7 @@ export interface Who {
   readonly hi: number;
   readonly lo: number;
   readonly identities: readonly Id[];
-  /** What the session tracker says. */
+  /** The session's status, as the session tracker would return it. */
   readonly error: GeneralCode;
 }
 
@@ -67,7 +67,7 @@ export const ALICE: Who = {
   identities: [{ scheme: 'ip', id: '10.0.0.1' }],
   error: ErrorCode.OK,
 };
-/** Of a server with a high id: the session id is negative. */
+/** A session from a server with a high id, which makes the session id negative. */
 export const BOB: Who = { ...ALICE, hi: 0xfe000000 | 0, lo: 0xb0b };
 export const EXPIRED: Who = { ...ALICE, error: ErrorCode.SESSIONEXPIRED };
 export const MOVED: Who = { ...ALICE, error: ErrorCode.SESSIONMOVED };
@@ -101,7 +101,7 @@ export class StateFixture {
 
   request(opcode: number, body: Body, who: Who = ALICE): OpRequest {
     const w = new JuteWriter();
-    // Bodies rarely begin at offset 0.
+    // Add padding, because real bodies rarely begin at offset 0.
     w.int(0x55555555);
     body(w);
     this.#cxid++;
@@ -117,7 +117,7 @@ export class StateFixture {
     };
   }
 
-  /** Whether it may get a zxid. */
+  /** Whether the request may get a zxid. */
   isWellFormed(request: OpRequest): boolean {
     return formOf(this.state, request) !== MultiForm.FREE_FAULT;
   }
@@ -146,12 +146,12 @@ export class StateFixture {
     const w = new JuteWriter();
     const { request } = prepared;
     const code = this.state.reply(result, request.opcode, request, w);
-    // The peer closes the connection of a session that has moved, and says nothing.
+    // The peer closes the connection of a moved session without a reply.
     if (code !== ErrorCode.SESSIONMOVED) checkAnswer(request.opcode, code);
     return { err: errorName(code), body: w.toBytes() };
   }
 
-  /** A write, from request to reply. */
+  /** Prepares and commits a write, and returns its reply. */
   write(opcode: number, body: Body, who: Who = ALICE): Reply {
     return this.commit(this.prepare(opcode, body, who));
   }
@@ -183,7 +183,7 @@ export class StateFixture {
     assert.equal(reply.err, 'OK', `delete ${path}`);
   }
 
-  /** Null when the znode does not exist; no permission is asked for. */
+  /** Returns null if the znode does not exist. Checks no permission. */
   stat(path: string): Stat | null {
     const { nodes } = this.state.database.tree;
     const ref = nodes.find(path);
@@ -209,7 +209,7 @@ export class StateFixture {
     return new JuteReader().reset(w.buffer, 0, w.position).string();
   }
 
-  /** Everything in the tree, one line a znode, in the order of the paths. */
+  /** Dumps the tree, one line per znode, sorted by path. */
   dump(): string[] {
     const { nodes, acls } = this.state.database.tree;
     const lines: string[] = [];
@@ -265,7 +265,7 @@ export function pathBody(path: string | null): Body {
   return (w) => w.string(path);
 }
 
-/** Of delete and check; of addWatch, checkWatches and removeWatches with a mode or type. */
+/** Path and version (delete, check), or path and mode or type (addWatch, check/removeWatches). */
 export function pathVersionBody(path: string | null, version: number): Body {
   return (w) => {
     w.string(path);
@@ -313,13 +313,13 @@ export class TestWatcher implements Watcher {
     this.events.push(`${EVENT_NAMES[type]} ${path} ${zxid}`);
   }
 
-  /** The events so far, which are forgotten. */
+  /** Returns and clears the recorded events. */
   take(): string[] {
     return this.events.splice(0);
   }
 }
 
-/** A state with a watcher that it knows. */
+/** Returns a fixture with a registered watcher. */
 export function bedWithWatcher(): { fixture: StateFixture; watcher: TestWatcher } {
   const fixture = new StateFixture();
   const watcher = new TestWatcher(7);

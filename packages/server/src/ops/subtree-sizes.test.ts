@@ -1,4 +1,4 @@
-/** Setting a quota again and again counts a large subtree once, and still gives its true size. */
+/** Tests that setting a quota repeatedly counts a large subtree once and gives its correct size. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

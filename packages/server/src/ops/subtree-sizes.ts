@@ -7,7 +7,7 @@
 import { parentPath } from '@zabra/protocol';
 import type { DataTree } from '../tree/data-tree.ts';
 
-/** Smaller subtrees are counted again. */
+/** Smaller subtrees are not cached. */
 const KEPT_COUNT_MIN = 256;
 
 interface Size {
@@ -17,14 +17,14 @@ interface Size {
 
 export class SubtreeSizes {
   readonly #kept = new Map<string, Size>();
-  /** The lengths that its paths have had; hashing every ancestor of a deep path is quadratic. */
+  /** All path lengths ever cached. Avoids hashing every ancestor, which is quadratic. */
   readonly #lengths = new Set<number>();
 
   get isEmpty(): boolean {
     return this.#kept.size === 0;
   }
 
-  /** Includes the znode itself. `onVisits` is told of the work. */
+  /** Returns the subtree's size, including its root. Reports visited znodes to `onVisits`. */
   of({ nodes }: DataTree, path: string, onVisits: (count: number) => void): Readonly<Size> {
     const known = this.#kept.get(path);
     if (known !== undefined) return known;
@@ -41,7 +41,7 @@ export class SubtreeSizes {
     return size;
   }
 
-  /** Must be told of every change of the tree. */
+  /** Must be called for every change to the tree. */
   onChanged(path: string, bytesMore: number, countMore: number): void {
     if (this.isEmpty) return;
     for (let at = path; at.length > 1; at = parentPath(at)) {

@@ -19,7 +19,7 @@ class Pair {
   readonly atOnce = new WatchTable();
   readonly late = new WatchTable();
   readonly backlog: WatchBacklog;
-  /** By watcher: what it was told at once, and late. */
+  /** The events of each watcher, delivered immediately (`wanted`) and via the backlog (`found`). */
   readonly wanted = new Map<number, string[]>();
   readonly found = new Map<number, string[]>();
   #zxid = 0;
@@ -39,7 +39,7 @@ class Pair {
     this.backlog.join(watcherId);
   }
 
-  /** It is gone without hearing the rest. */
+  /** Removes the watcher without delivering its remaining events. */
   leave(watcherId: number): void {
     this.wanted.delete(watcherId);
     this.found.delete(watcherId);
@@ -73,7 +73,7 @@ class Pair {
     if (site !== null) this.backlog.add({ type, path, zxid, acl: null, site });
   }
 
-  /** After a catch-up: nothing is missing and nothing came too early. */
+  /** Asserts after a catch-up that no event is missing and none was delivered too early. */
   same(watcherId: number): void {
     assert.deepEqual(this.found.get(watcherId), this.wanted.get(watcherId), `watcher ${watcherId}`);
     assert.ok(this.backlog.isCaughtUp(watcherId));
@@ -252,7 +252,7 @@ describe('WatchBacklog', () => {
     pair.add(1, '/a', DATA);
     pair.add(2, '/b', DATA);
     pair.fire(NODE_DELETED, '/a');
-    // The record of /a goes with its last watch, and its place may be taken at once.
+    // The record of /a is freed with its last watch, and its slot may be reused immediately.
     pair.backlog.catchUp(1);
     pair.add(3, '/c', DATA);
     pair.add(1, '/c', DATA);

@@ -55,7 +55,7 @@ export class WatchBacklog {
   #firings: Firing[] = [];
   #first = 0;
   #pathLength = 0;
-  /** Numbers of changes by the path refs of their sites, up to `#indexedTo`. */
+  /** Maps the ref of a watched path to the numbers of its changes, up to `#indexedTo`. */
   readonly #byRef = new Map<number, number[]>();
   #indexedTo = 0;
   /** The current round, which delivers all changes before `#goal` to all watchers. */
@@ -105,7 +105,7 @@ export class WatchBacklog {
   /** Delivers all pending events, regardless of the budget. */
   flush(): void {
     for (const cursor of this.#cursors.values()) {
-      // A flooded watcher is disconnected after a few events, before all its changes are collected.
+      // Deliver a few events first, so a flooded watcher is closed before the rest are collected.
       const probeEnd = Math.min(this.#end, cursor.next + PROBED_CHANGES);
       while (cursor.next < probeEnd && !cursor.hasLeft) this.#meet(cursor, cursor.next++, 0);
       if (!cursor.hasLeft) this.#advance(cursor, Number.POSITIVE_INFINITY);

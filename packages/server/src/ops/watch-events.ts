@@ -17,7 +17,7 @@ import type { Watcher } from './watcher.ts';
 /** The limits for immediate delivery: watches per path, and events per turn. */
 const WATCHES_AT_ONCE_MAX = 128;
 const EVENTS_AT_ONCE_MAX = 256;
-/** The heap has a limit of its own, however much memory there is. */
+/** A fixed cap, because the JavaScript heap is limited regardless of the available memory. */
 const BACKLOG_BYTES_MAX = 256 << 20;
 /** The size of an event frame without its path. */
 const EVENT_BYTES = 32;
@@ -169,7 +169,7 @@ export class WatchEvents {
     const acl = this.#acl;
     this.#backlog.add({ type: this.#type, path: this.#path, zxid: this.#zxid, acl, site });
     if (this.#backlog.bytes <= this.#roomBytes) return;
-    // One transaction can delete a million ephemerals, and the backlog cannot wait for its end.
+    // Flush in the middle of the transaction, because it may delete a million ephemerals.
     this.#isFlushing = true;
     this.#hiddenBytes = 0;
     this.#backlog.flush();
@@ -201,7 +201,7 @@ export class WatchEvents {
     if (this.#isFlushing) this.#countFlushed(watcher, EVENT_BYTES + path.length, isVisible);
   }
 
-  /** Events hidden by an ACL take as long as others. A flush handles one watcher at a time. */
+  /** Events hidden by an ACL take time too, so they count. A flush handles watchers one by one. */
   #countFlushed(watcher: Watcher, bytes: number, isVisible: boolean): void {
     if (watcher.watcherId !== this.#flushedWatcherId) this.#hiddenBytes = 0;
     this.#flushedWatcherId = watcher.watcherId;

@@ -87,7 +87,7 @@ test('trap 51: an exists watch on a missing znode is a data watch', () => {
   assert.equal(ask(OpCode.removeWatches, WatcherType.DATA), 'OK');
   fixture.create('/m');
   assert.deepEqual(watcher.take(), []);
-  // Whatever happens first to the znode is what it tells, and it is one with that of getData.
+  // An exists watch fires on the znode's first change, and is the same watch as getData's.
   watchBy(fixture, watcher, OpCode.exists, '/n');
   watchBy(fixture, watcher, OpCode.exists, '/n');
   fixture.create('/n');
@@ -109,7 +109,7 @@ test('a read that fails sets no watch, except exists of a missing znode', () => 
   assert.equal(fixture.state.database.watches.pathCount, 0);
 });
 
-/** Every watch that one connection can have on a znode; none of getData where there is none. */
+/** Sets every kind of watch on the path. getData sets none if the znode does not exist. */
 function watchAll(fixture: StateFixture, watcher: TestWatcher, path: string): void {
   for (const opcode of [OpCode.exists, OpCode.getData, OpCode.getChildren, OpCode.getChildren2]) {
     watchBy(fixture, watcher, opcode, path);
@@ -244,7 +244,7 @@ test('trap 44: watches are removed when the connection closes', () => {
   assert.deepEqual([watcher.take(), again.take()], [[], []]);
 });
 
-/** A watch that is set while READ is there, and what would trigger it. */
+/** Watches that are set while the client has READ, each with a change that would trigger it. */
 const DENIED: readonly [
   name: string,
   opcode: number,
@@ -345,7 +345,7 @@ const LETTERS: readonly [string, number][] = [
   ['r', WatcherType.PERSISTENT_RECURSIVE],
 ];
 
-/** Sets one watch of each mode, asks by `opcode` and type, and lists the types that are left. */
+/** Sets a watch for each of `modes`, sends the request, and returns its code and the modes left. */
 function askFor(opcode: number, type: number, modes: string): [string, string] {
   const { fixture, watcher } = bedWithWatcher();
   fixture.create('/n');
@@ -365,7 +365,7 @@ function askFor(opcode: number, type: number, modes: string): [string, string] {
 
 test('checkWatches and removeWatches support all five watcher types', () => {
   const rows: readonly [number, string, ErrorName, string][] = [
-    // Type, modes there, code of both, modes left by removeWatches.
+    // Columns: watcher type, modes set, code of both operations, modes left by removeWatches.
     [WatcherType.CHILDREN, 'dcpr', 'OK', 'dpr'],
     [WatcherType.DATA, 'dcpr', 'OK', 'cpr'],
     [WatcherType.ANY, 'dcpr', 'OK', ''],

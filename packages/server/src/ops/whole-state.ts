@@ -107,8 +107,8 @@ export class StateLoad {
 
   /**
    * Installs the loaded state at `zxid` and recomputes quota usage. Transaction digests are
-   * compared only after `digestZxid`, because a Java server's snapshots may be ahead of their
-   * names.
+   * compared only after `digestZxid`, because a Java server's snapshot may include changes after
+   * the zxid in its name.
    */
   install(zxid: number, digestZxid = zxid): void {
     assert(this.ended && !this.#isOver, 'Cannot install an incomplete or discarded snapshot');

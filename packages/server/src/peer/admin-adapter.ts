@@ -70,7 +70,7 @@ export class AdminAdapter {
     return this.#view.serving;
   }
 
-  /** Null for a command that does not exist. A failure, now or while it is printed, is logged. */
+  /** Returns null for an unknown command. Logs errors from running it or printing its result. */
   answer(name: string, parameters: Parameters, world: AdminWorld): Json | null {
     const { guard } = this.#view;
     const json = guard.run(name, () => answerCommand(name, parameters, this.#view, world));

@@ -18,12 +18,12 @@ import { declare, readDeclaration, ZABRA_VERSION } from '../zab/declaration.ts';
 import type { Output } from './api/ready.ts';
 import type { Peer } from './peer.ts';
 
-/** Of a member of our own kind when it has a `pendingText`, else of Apache's. */
+/** A notification from a Zabra member if it has `pendingText`, otherwise from an Apache member. */
 export interface Said extends Notification {
   readonly pendingText?: string;
 }
 
-/** What another server says to a notification of ours; null says nothing. */
+/** Returns another server's reply to our notification, or null for no reply. */
 export type Answer = (sid: number, heard: Notification) => Said | null;
 export type Voter = (...said: [...Parameters<Answer>, pendingText: string]) => Said | null;
 

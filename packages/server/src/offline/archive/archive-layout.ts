@@ -18,7 +18,7 @@ const WORK = 'version-2';
 /** Records that an archive existed, so that the working files are never mistaken for the backup. */
 export const MARK_FILE = 'zabra.archived';
 
-/** Returns the archive in this location, the location itself if it is one, or null. */
+/** Returns the archive directory, which is `place` or a subdirectory of it, or null. */
 export function archiveAt(place: string): string | null {
   const isArchive = (directory: string): boolean =>
     fs.existsSync(path.join(directory, MANIFEST_FILE));
@@ -36,7 +36,7 @@ export function workOf(directory: string): string {
   return path.resolve(directory, WORK);
 }
 
-/** Prepares the directory for a schedule, and returns its archive. Throws if it is a server's. */
+/** Prepares a scheduled backup's directory and returns its archive. Throws if a server owns it. */
 export async function prepareDirectory(
   directory: string,
   say: (line: string) => void,
@@ -67,7 +67,7 @@ export function markArchived(directory: string): void {
   fs.writeFileSync(path.join(directory, MARK_FILE), '', { flush: true });
 }
 
-/** Recognizes a recorder's directory by settings that every recorder has and no member has. */
+/** Whether the directory belongs to a backup's observer, judging by settings that no member has. */
 function isRecorders(directory: string): boolean {
   const file = path.join(directory, 'conf/zoo.cfg');
   if (!fs.existsSync(file)) return false;

@@ -39,7 +39,7 @@ export function rangeText({ timeline, snapshots: [first], lastZxid, untilMs }: R
   return `timeline ${timeline}: ${zxids}, any moment ${times}`;
 }
 
-/** Without a moment, the end of the last range. `timeline` limits the ranges to choose from. */
+/** Loads the state at `moment`, or at the end of the last range. `timeline` filters the ranges. */
 export function loadArchive(
   archive: string,
   ranges: readonly Range[],
@@ -125,7 +125,7 @@ class RangeReplay {
     if (fault !== null) throw new Error(`Cannot use "${this.#archive}": ${fault}`);
   }
 
-  /** True if the moment is within the segment. Entries have checksums of their own. */
+  /** Returns true if it reaches `moment`. Entry checksums let it use part of a damaged segment. */
   #replay(segment: ArchivedSegment, moment: Moment): boolean {
     const { state } = this;
     const file = pathOf(this.#archive, this.#range, segment);

@@ -51,12 +51,12 @@ export class ArchiveWriter {
     this.tailFile = range === undefined ? null : setTailAside(directory, range);
   }
 
-  /** The one that is being recorded. */
+  /** The range that is being recorded. */
   get range(): Range | undefined {
     return this.ranges.at(-1);
   }
 
-  /** Copies what follows, up to a committed zxid. False: the range cannot be continued. */
+  /** Copies new transactions up to the committed `zxidMax`. False if the range cannot continue. */
   append(work: DiskReader, zxidMax: number): boolean {
     const { range } = this;
     if (range === undefined || !this.#isRestorable(range)) return false;
@@ -137,7 +137,7 @@ export class ArchiveWriter {
 
   #appendEntry(range: Range, { buffer, start, end, zxid, checksum }: SegmentReader): void {
     const timeMs = Math.max(range.lastMs, txnTimeMs(buffer, start));
-    // Only the first entry of a file can be linked to the epoch before it.
+    // Start a new file for each epoch: only a file's first entry can link to the previous epoch.
     const isNewEpoch = epochOf(zxid) !== epochOf(range.lastZxid);
     if (isNewEpoch) this.#closeSegment();
     if (this.#open === null) {

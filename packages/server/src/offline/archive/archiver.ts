@@ -17,28 +17,28 @@ import { hex, type Range } from './manifest.ts';
 import { applyRetention } from './retention.ts';
 
 export interface RecorderStatus {
-  /** It follows an established leader, so all that it has applied is committed. */
+  /** Whether the recorder follows an established leader, so all that it applied is committed. */
   readonly isServing: boolean;
   readonly zxid: number;
   readonly acceptedEpoch: number;
-  /** Why its data is not the leader's; null if it is. */
+  /** Why the recorder's data differs from the leader's, or null. */
   readonly divergence: string | null;
 }
 
 export interface Recording {
   readonly work: DiskReader;
   nowMs(): number;
-  /** A zxid at or after everything that the ensemble has committed; null without an answer. */
+  /** Returns a zxid that covers all of the ensemble's commits, or null if there is no reply. */
   sync(): Promise<number | null>;
   /** Null while the recorder starts. */
   status(): Promise<RecorderStatus | null>;
-  /** Its zxid; null if the recorder has lost its leader. */
+  /** Returns the snapshot's zxid, or null if the recorder has lost its leader. */
   takeSnapshot(): Promise<number | null>;
 }
 
 export interface ArchivePolicy {
   readonly scheduleMs: number;
-  /** 0: nothing is deleted. */
+  /** The minimum number of snapshots to keep; 0 keeps everything. */
   readonly keep: number;
 }
 
@@ -52,7 +52,7 @@ export class Archiver {
   readonly #recording: Recording;
   readonly #policy: ArchivePolicy;
   readonly #say: (line: string) => void;
-  /** Until the recorder accepts another epoch, what it has received is committed. */
+  /** The recorder's last serving epoch. Its data is committed until it accepts another epoch. */
   #servingEpoch = -1;
   #stalledCount = 0;
   #aheadCount = 0;
@@ -88,11 +88,11 @@ export class Archiver {
     const range = this.#append(zxid);
     const isComplete = range !== null && isServing && covers(range, status, syncedZxid);
     if (isComplete) range.untilMs = Math.max(range.untilMs, askedMs - 1);
-    // At the start of an epoch, a snapshot would have the zxid of no transaction.
+    // At the start of an epoch, the snapshot's zxid would not belong to any transaction.
     const isDue = recording.nowMs() >= this.#dueMs && counterOf(zxid) > 0;
     this.#writer.save();
     if (isServing && (range === null || isDue)) await this.#snapshot(range === null);
-    // In a lower epoch than the named servers, the recorder may be following another ensemble.
+    // A recorder in a lower epoch than the configured servers may be following another ensemble.
     const isCurrent = syncedZxid === null || epochOf(syncedZxid) <= acceptedEpoch;
     const hasGrown = isCurrent && this.#writer.range?.lastZxid !== before;
     return isComplete || hasGrown ? 'recorded' : 'waiting';
@@ -113,7 +113,7 @@ export class Archiver {
     const zxid = await recording.takeSnapshot();
     if (zxid === null) return;
     const last = writer.range;
-    // Its log may lag behind the snapshot. Another try is better than a gap.
+    // The recorder's log may lag behind its snapshot. Retry later instead of leaving a gap.
     const isLagging = writer.append(recording.work, zxid) && last?.lastZxid !== zxid;
     if (!isBroken && isLagging) return;
     const nowMs = recording.nowMs();

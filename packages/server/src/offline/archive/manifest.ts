@@ -22,7 +22,7 @@ export interface ArchivedFile {
   sha256: string;
 }
 
-/** Times never decrease within a range: a transaction has the latest time seen up to it. */
+/** Times never decrease within a range: each is the maximum of the transaction times so far. */
 export interface ArchivedSnapshot extends ArchivedFile {
   readonly zxid: number;
   readonly timeMs: number;
@@ -37,7 +37,7 @@ export interface ArchivedSegment extends ArchivedFile {
 export interface Range {
   /** The name of its directory. */
   readonly id: number;
-  /** Rises when the ensemble was restored or replaced. */
+  /** Incremented when the ensemble is restored or replaced. */
   readonly timeline: number;
   /** The history ID of the ensemble; 0 under an Apache leader. */
   readonly historyId: number;
@@ -59,7 +59,7 @@ export function pathOf(archive: string, range: Range, { name }: ArchivedFile): s
   return path.join(archive, String(range.id), name);
 }
 
-/** Oldest first. Throws if the manifest is missing or damaged. */
+/** Returns the ranges, oldest first. Throws if the manifest is missing or damaged. */
 export function readManifest(archive: string): Range[] {
   const file = path.join(archive, MANIFEST_FILE);
   const remedy = `You can still restore from one of the numbered subdirectories of "${archive}"`;
@@ -101,7 +101,7 @@ export function isMissingOrCut(archive: string, range: Range, file: ArchivedFile
   return (stats?.size ?? -1) < file.bytes;
 }
 
-/** Reads every listed byte. Only the last segment of a range may have more: it is appended to. */
+/** Verifies every listed byte. Only a range's last segment, which still grows, may be longer. */
 export function whyDamaged(archive: string, range: Range, file: ArchivedFile): string | null {
   const name = pathOf(archive, range, file);
   let fd = -1;

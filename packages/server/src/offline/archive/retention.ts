@@ -9,7 +9,7 @@ import path from 'node:path';
 import type { ArchiveWriter } from './archive-writer.ts';
 import { type ArchivedSnapshot, pathOf, whyDamaged } from './manifest.ts';
 
-/** Every moment from `sinceMs` on stays restorable, and at least `count` snapshots stay. */
+/** Keeps at least `count` snapshots, and the files needed to restore any time from `sinceMs` on. */
 export function applyRetention(
   writer: ArchiveWriter,
   count: number,

@@ -15,7 +15,7 @@ import { type ArchivedSnapshot, pathOf, type Range } from './manifest.ts';
 
 const CHUNK_BYTES = 1 << 20;
 
-/** Throws if it is damaged, and leaves no copy then. */
+/** Throws if the snapshot is damaged, without leaving a copy. */
 export function copySnapshot(
   work: DiskReader,
   directory: string,
@@ -45,7 +45,7 @@ export function copySnapshot(
   }
 }
 
-/** Whether the range ends with a snapshot that the recorder still has, by its last bytes. */
+/** Whether the range ends with a snapshot that the recorder still has. Compares trailing bytes. */
 export function hasLastSnapshot(work: DiskReader, archive: string, range: Range): boolean {
   const snapshot = range.snapshots.at(-1) as ArchivedSnapshot;
   const { name, bytes, zxid } = snapshot;

@@ -13,7 +13,7 @@ import { isHistory, type StoredState } from '../stored-history.ts';
 import { loadDirectory } from './directory-backup.ts';
 import { loadSnapshot, type Wanted } from './snapshot-backup.ts';
 
-/** A schedule that is running confirms a moment within this time. */
+/** A running scheduled backup confirms within this delay that it covers a point in time. */
 const CONFIRMATION_MS = 4000;
 const POLL_MS = 100;
 

@@ -104,7 +104,7 @@ async function loadWithLog(
   return { state, timeMs: cut?.timeMs ?? null, epoch: epochOf(zxid), notes, damage: [] };
 }
 
-/** A moment is certain only if it is a transaction's own, or the next one is known to be later. */
+/** The state at `moment` is certain only if a transaction matches it, or the next one is later. */
 function whyUncertain(moment: Moment, zxid: number, cut: Cut | null, next: Cut | null) {
   if ('zxid' in moment ? moment.zxid === zxid : moment.timeMs === cut?.timeMs) return null;
   if (cut === null) return `no log covers that point. The previous snapshot is at ${hex(zxid)}`;

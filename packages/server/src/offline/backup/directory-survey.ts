@@ -38,7 +38,7 @@ export interface Run {
 export interface DirectorySurvey {
   readonly snapshots: readonly CheckedSnapshot[];
   readonly runs: readonly Run[];
-  /** Each names a file. */
+  /** Descriptions of the damage, each of which names a file. */
   readonly damage: readonly string[];
 }
 
@@ -55,7 +55,7 @@ export function surveyBackup(directories: DataDirectories): DirectorySurvey {
   });
 }
 
-/** Saved snapshots may have any name, so such a file may be the newest until it has been read. */
+/** Lists the snapshots with nonstandard names. Until it is read, any of them may be the newest. */
 function namedByHand(reader: DiskReader, { snapNames, snapshots }: Survey): NamedFile[] {
   const isSnapshot = (name: string): boolean => {
     if (name.startsWith('.') || snapshots.some((one) => one.name === name)) return false;
@@ -63,7 +63,7 @@ function namedByHand(reader: DiskReader, { snapNames, snapshots }: Survey): Name
     const head = Buffer.alloc(4);
     const isShort = reader.sizeBytes('snap', name) < head.length;
     if (!isShort) reader.read('snap', name, 0, head);
-    // What it held cannot be known.
+    // The content of a damaged gzip file is unknown, so assume that it was a snapshot.
     if (name.endsWith('.gz') && head.readUInt16BE() !== GZIP_MAGIC) return true;
     if (isShort) return false;
     new SnapshotSource(reader, name).read(head, 0, head.length);

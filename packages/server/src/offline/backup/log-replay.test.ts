@@ -1,4 +1,4 @@
-/** Replays directories as Apache's servers leave them, whose logs do not link their epochs. */
+/** Tests replay of directories written by Apache servers, whose logs do not link their epochs. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -16,7 +16,7 @@ import { replayHistory } from './log-replay.ts';
 interface Scene {
   /** Whether the log lacks 1:3, the last transaction of the first epoch. */
   readonly hasGap: boolean;
-  /** The name of a snapshot between the epochs. */
+  /** The zxid in the name of a snapshot taken between the epochs. */
   readonly snapshotZxid?: number;
   readonly digestEnabled: boolean;
 }

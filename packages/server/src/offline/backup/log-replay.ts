@@ -39,11 +39,11 @@ class GapError extends Error {}
 
 export interface Stretch {
   readonly directories: DataDirectories;
-  /** An archive ignores what its manifest does not list. */
+  /** The replay stops here, because data that an archive's manifest does not list is ignored. */
   readonly lastZxid: number;
 }
 
-/** Throws if the location has no history. Of an archive, only the latest timeline is used. */
+/** Throws if the location has no history. For an archive, returns only the latest timeline. */
 export function stretchesOf(place: string): readonly Stretch[] {
   checkExists(place);
   const archive = archiveAt(place);
@@ -86,7 +86,7 @@ async function replayStretch(
     try {
       ({ state } = readSnapshotFile(path.join(directories.snap, name)));
     } catch {
-      // The reason may name a znode.
+      // Omit the error message, which may contain a znode's path.
       observer.onGap(`The snapshot "${name}" is damaged or incomplete`);
       continue;
     }

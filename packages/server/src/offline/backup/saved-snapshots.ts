@@ -14,11 +14,11 @@ import type { StoredState } from '../stored-history.ts';
 import { type CheckedSnapshot, surveyBackup } from './directory-survey.ts';
 import { loadSnapshot, type Wanted } from './snapshot-backup.ts';
 
-/** What a backup of another kind has in its directory. */
+/** Subdirectories that indicate another kind of backup. */
 const BACKUP_PARTS = ['version-2', 'data/version-2', 'archive'];
 const SERVER_FILE = /^(?:\.|zabra\.|(?:myid|acceptedEpoch|currentEpoch)$)/;
 
-/** A damaged snapshot may be the newest, unless its name is older than the one that is chosen. */
+/** Throws if a snapshot is damaged, unless its name rules it out as the one to load. */
 export function loadSaved(
   place: string,
   directories: DataDirectories,
@@ -45,7 +45,7 @@ export function loadSaved(
   return { ...stored, notes: [...stored.notes, ...unread(directories.snap, snapshots)], damage };
 }
 
-/** A snapshot whose first bytes are damaged looks like any other file. */
+/** Returns a note for each unrecognized file, which may be a snapshot with a damaged header. */
 function unread(directory: string, snapshots: readonly CheckedSnapshot[]): string[] {
   const known = new Set(snapshots.map(({ name }) => name));
   return fs
@@ -71,7 +71,7 @@ function whyNotNewest(
     readSnapshotFile(path.join(directory, name)).tree;
   const tree = treeOf(chosen);
   const own = lastWrite(tree);
-  // Later data may have been deleted since, or the zxids have started again in a rebuilt ensemble.
+  // Another snapshot may have later data: it was since deleted, or a rebuild restarted the zxids.
   const later = intact.find((other) => {
     const otherTree = treeOf(other);
     const { zxid, timeMs } = lastWrite(otherTree);
@@ -83,7 +83,7 @@ function whyNotNewest(
   return `"${chosen.name}" has the highest zxid, but ${reason}`;
 }
 
-/** In one history, each znode that was created up to that zxid is in the earlier tree too. */
+/** Whether the trees share a history: each znode created up to `zxid` is also in `earlier`. */
 function descends({ nodes }: DataTree, { nodes: earlier }: DataTree, zxid: number): boolean {
   const times = new Map<number, number>();
   earlier.forEachInSubtree(earlier.root, (ref) => {

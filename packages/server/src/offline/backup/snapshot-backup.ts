@@ -11,7 +11,7 @@ import { readSnapshotFile } from '../snapshot-file.ts';
 import { newestTrace, type StoredState } from '../stored-history.ts';
 
 export interface Wanted {
-  /** Null: the end of the backup. */
+  /** The point to load; null means the end of the backup. */
   readonly moment: Moment | null;
   readonly timeline?: number | undefined;
   /** Accepts a fuzzy snapshot. */

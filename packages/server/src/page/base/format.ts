@@ -26,7 +26,7 @@ export function hexRows(hex: string): string[] {
   return rows.map((row) => row.replaceAll(/..(?=.)/g, '$& '));
 }
 
-/** Rows with an offset, the bytes, and those that are printable. */
+/** Formats rows of an offset, the bytes in hex, and their printable characters. */
 export function hexDump(hex: string): string {
   const lines = hexRows(hex).map((row, index) => {
     const codes = row.split(' ').map((pair) => Number.parseInt(pair, 16));

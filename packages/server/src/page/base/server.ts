@@ -28,7 +28,7 @@ const VISITOR = `zabra-visitor ${location.pathname}`;
 const NO_ANSWER =
   'The console did not answer. If you were making a change, check whether it was applied';
 
-/** Moves the token out of the address, so that links can be shared without it. */
+/** Moves the token out of the URL, so that links can be shared without it. */
 export function takeToken(): void {
   const token = new URLSearchParams(location.search).get('token');
   if (token === null) return;

@@ -14,7 +14,7 @@ export interface AuthenticationConfig {
   readonly saslUsers: SaslUsers | null;
   /** Set when SASL uses GSSAPI instead of DIGEST-MD5. */
   readonly kerberos: SaslNames | null;
-  /** A connection outlives a failed exchange, unless `sasl` is required. */
+  /** If true, a connection stays open after a failed SASL exchange, unless `sasl` is required. */
   readonly allowSaslFailedClients: boolean;
   /** A connection needs an identity in one of these schemes; empty requires none. */
   readonly requiredSchemes: readonly string[];

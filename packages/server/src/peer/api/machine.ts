@@ -15,7 +15,7 @@ export interface Machine {
   start(): void;
   /** Monotonic and wall-clock milliseconds; the first call of every turn. */
   onClock(nowMs: number, wallMs: number): void;
-  /** The request of that token is on stable storage, or failed for the reason given. */
+  /** Called when the disk request with this token is on stable storage, or failed with `error`. */
   onDisk(token: number, error: string | null): void;
   /** A `StoreConfig` request is on stable storage, or failed with `error`. */
   onConfigStored(token: number, error: string | null): void;
@@ -27,12 +27,12 @@ export interface Machine {
   onClientOpen(remoteHost: string, remotePort: number, proven: readonly Id[] | null): Output;
   /** The bytes are consumed or copied before it returns. */
   onClientBytes(id: number, buffer: Uint8Array, start: number, end: number): void;
-  /** Exactly once for each connection, whoever closed it. */
+  /** Called exactly once for each connection, whichever side closed it. */
   onClientClosed(id: number, reason: string): void;
   onLinkOpen(kind: LinkKind, remoteHost: string, remotePort: number): Output;
   onDialed(id: number): void;
   onLinkBytes(id: number, buffer: Uint8Array, start: number, end: number): void;
-  /** Exactly once for each link and each dial, failed ones included, whoever closed it. */
+  /** Called exactly once for each link and dial, even a failed one, whichever side closed it. */
   onLinkClosed(id: number, reason: string): void;
   /**
    * Moves pending log entries to `ready.disk`, unless a write is in flight. The driver calls it

@@ -9,7 +9,7 @@ import { type Principal, parsePrincipal } from '../../ops/sasl-names.ts';
 export interface MemberPrincipals {
   /** This server's own principals. A member has the service and realm of one of them. */
   readonly services: readonly Principal[];
-  /** Admitted whatever their form. */
+  /** Principals that are always admitted, regardless of their form. */
   readonly listed: readonly string[];
 }
 
@@ -28,7 +28,7 @@ export function memberRefusal(
     return refusal('is not of the form service/host@REALM');
   }
   const { primary, host, realm } = principal;
-  // `_HOST` stands for the host in lower case. Otherwise case distinguishes principals.
+  // `_HOST` expands to the host name in lower case. Otherwise, principals are case-sensitive.
   const instances = hosts.flatMap((member) => [member, member.toLowerCase()]);
   if (!instances.includes(host)) {
     return refusal('does not have the host of a member');

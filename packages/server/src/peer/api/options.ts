@@ -15,16 +15,16 @@ export function packetBytesMax(config: PeerConfig): number {
   return config.juteMaxBufferBytes + config.juteExtraBytes;
 }
 
-/** Earlier replies that may still be waiting when a reply of the largest size is written. */
+/** The allowance for earlier replies that are still unsent when a maximum-size reply is written. */
 const EARLIER_OUTPUT_BYTES = 2 * 1024 * 1024;
 
-/** Most output that may wait for one client. A larger `jute.maxbuffer` raises it. */
+/** Returns the limit on unsent output for one client. A larger `jute.maxbuffer` raises it. */
 export function outputBytesMax({ clientOutputBytesMax, juteMaxBufferBytes }: PeerConfig): number {
   const isRaised = juteMaxBufferBytes > Math.max(JUTE_MAXBUFFER_DEFAULT, clientOutputBytesMax);
   return isRaised ? juteMaxBufferBytes + EARLIER_OUTPUT_BYTES : clientOutputBytesMax;
 }
 
-/** `seed` is the server's own, unknown to clients. Its other random draws are not affected. */
+/** `seed` is the server's seed, unknown to clients. Its other random numbers are unaffected. */
 export function stateOptions(config: PeerConfig, seed: number): StateOptions {
   return {
     digestEnabled: config.digestEnabled,

@@ -98,19 +98,19 @@ export interface PeerConfig {
   readonly failureDetectionMs: number;
   /** How long a learner keeps its clients after it has lost its leader; 0 closes them at once. */
   readonly keepClientsMs: number;
-  /** Transactions of one epoch at most. */
+  /** The maximum number of transactions in one epoch. */
   readonly zxidsPerEpoch: number;
   readonly quorumListenOnAllIps: boolean;
-  /** Where followers serve observers, and observers look for them; 0: the leader serves them. */
+  /** The port on which followers serve observers; 0 means that the leader serves them. */
   readonly observerMasterPort: number;
-  /** Bytes of committed transactions that a follower keeps for observers that come back. */
+  /** Bytes of committed transactions that a follower keeps for observers that reconnect. */
   readonly observerMasterBytesMax: number;
   /**
    * If true, an ensemble without a history elects a leader only when all voters are present or an
    * `initialize` marker exists. If false, a majority is enough, as in Apache.
    */
   readonly emptyNeedsAllVoters: boolean;
-  /** No plain client port opens, whatever the member list says. */
+  /** If true, no plaintext client port is opened, regardless of the member list. */
   readonly isSecureOnly: boolean;
   /** Configurations older than this are known to be superseded and are not adopted. */
   readonly configVersionMin: number;
@@ -125,7 +125,7 @@ export interface PeerConfig {
   readonly mayGoOnAlone: boolean;
   /** The log directory contained an `initialize` marker at startup. */
   readonly initializeMarker: boolean;
-  /** Shown by `conf`/`dirs`/`envi`; never opened by the machine. */
+  /** Shown by `conf`, `dirs` and `envi`; the state machine never opens it. */
   readonly dataDir: string;
   readonly dataLogDir: string;
   readonly versionText: string;

@@ -16,7 +16,7 @@ export interface PeerStatus {
   readonly isInSync: boolean;
   /** True while clients stay connected, but paused, during a leadership transfer. */
   readonly keepsClients: boolean;
-  /** True while there is no leader and read-only clients are served all the same. */
+  /** True while the server has no leader and serves read-only clients. */
   readonly readOnly: boolean;
   /** True once the history on disk was loaded for the first time. */
   readonly recovered: boolean;
@@ -24,7 +24,7 @@ export interface PeerStatus {
   readonly configVersion: number;
   /** No voter has a higher server ID. */
   readonly hasHighestSid: boolean;
-  /** -1 while nobody leads. */
+  /** -1 while there is no leader. */
   readonly leaderSid: number;
   /** Members that the last dial did not reach, each with its address and the reason. */
   readonly unreachable: readonly string[];
@@ -40,11 +40,11 @@ export interface PeerStatus {
   readonly digestMismatchCount: number;
   /** Why the history on disk is unusable; null if it is not. */
   readonly damage: string | null;
-  /** Why the data may differ from that of the other members; null without a sign of that. */
+  /** Why the data may differ from that of the other members; null if nothing suggests it. */
   readonly divergence: string | null;
   readonly connectionCount: number;
   readonly sessionCount: number;
-  /** Sessions that this server alone knows. */
+  /** The number of local sessions, which only this server knows. */
   readonly localSessionCount: number;
   readonly outstandingRequestCount: number;
 }

@@ -38,13 +38,13 @@ export interface Output {
   readonly id: number;
   readonly lane: 'client' | 'link';
   readonly bytes: JuteWriter;
-  /** In the order of their offsets; only with `Ready.takesShared`. The driver sets it to null. */
+  /** Sorted by offset, and used only with `Ready.takesShared`. The driver resets it to null. */
   shared?: SharedBytes[] | null;
   /** While true, the driver sends nothing and ignores `closeAfterFlush`. */
   isWithheld?: boolean;
   /** Close the connection once everything written so far has been sent. */
   closeAfterFlush: boolean;
-  /** A final response is being written, even though the other side sends nothing more. */
+  /** A final response is being written, so the connection stays open if the peer half-closes it. */
   isAnswering: boolean;
   /** Close at once and drop what was not written yet. */
   destroy: boolean;
@@ -52,7 +52,7 @@ export interface Output {
   pauseReading: boolean;
   /** Already in `Ready.outputs` this turn. */
   touched: boolean;
-  /** Set by the driver: bytes handed to the network and not yet taken by it. */
+  /** Set by the driver: bytes queued for sending that the network has not accepted yet. */
   unsentBytes: number;
 }
 
@@ -107,7 +107,7 @@ export interface SaslAnswer {
 
 export type LogLevel = 'error' | 'warn' | 'info' | 'debug';
 
-/** A log line as data; log4j, logback and JSON lines are renderers of it. */
+/** A structured log record, which can be rendered in log4j, logback or JSON format. */
 export interface LogEvent {
   readonly level: LogLevel;
   /** Thread-like name in log4j lines, e.g. `QuorumPeer[myid=1]`. */

@@ -2,7 +2,7 @@
  * Defines the settings of the periodic sweep that deletes unused containers and expired TTL znodes.
  */
 export interface ReaperConfig {
-  /** From the beginning of one sweep to that of the next; at least 1. */
+  /** The time between the starts of two sweeps; at least 1. */
   readonly checkIntervalMs: number;
   /** At least 1. */
   readonly deletionsPerMinuteMax: number;
@@ -10,7 +10,7 @@ export interface ReaperConfig {
   readonly neverUsedMsMax: number;
 }
 
-/** ZooKeeper 3.9's. */
+/** The defaults of ZooKeeper 3.9. */
 export const REAPER_DEFAULTS: ReaperConfig = {
   checkIntervalMs: 60_000,
   deletionsPerMinuteMax: 10_000,

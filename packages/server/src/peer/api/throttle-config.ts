@@ -1,14 +1,14 @@
 /** Defines the settings for throttling connections and requests (client-protocol.md 17). */
 
 export interface ConnectionThrottleConfig {
-  /** Size of the bucket; 0 is no throttle. */
+  /** The size of the token bucket; 0 disables throttling. */
   readonly tokensMax: number;
-  /** `fillTokens` come back every `fillMs`, which is at least 1. */
+  /** The bucket gains `fillTokens` tokens every `fillMs`, which is at least 1. */
   readonly fillMs: number;
   readonly fillTokens: number;
   /** Minimum time between changes of the drop probability; -1 disables random drops. */
   readonly freezeMs: number;
-  /** Probabilities that are added and subtracted. */
+  /** The steps by which the drop probability increases and decreases. */
   readonly dropIncrease: number;
   readonly dropDecrease: number;
   /** The drop probability decreases while at most this fraction of the bucket is missing. */

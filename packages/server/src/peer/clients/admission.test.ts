@@ -22,7 +22,7 @@ function held(fixture: ServerFixture): number {
   return fixture.server.stats.throttleWaitCount;
 }
 
-/** What one connection makes the server hold: queued requests and bytes that are no frame yet. */
+/** Returns the input that the server buffers for a client: queued requests and unframed bytes. */
 function inputBytes({ connection }: FixtureClient): number {
   return connection.queuedBytes + connection.reader.bytesHeld;
 }
@@ -238,7 +238,7 @@ describe('a client that is paused because too many requests are in progress', ()
     for (let xid = 1; xid <= 9; xid++) client.create(xid, `/a${xid}`);
     for (let seconds = 0; seconds < 20; seconds++) {
       fixture.pass(1000);
-      // What was read at once is looked at little by little, and keeps the session.
+      // Simulate the gradual processing of buffered requests, which keeps the session alive.
       const { session } = client.connection;
       if (session !== null) fixture.clients.order?.touch(session, OpCode.create);
     }
@@ -345,7 +345,7 @@ describe('the input memory of one connection', () => {
   const JUTE_MAX_BUFFER = 300_000;
   const CHUNK = 65_536;
 
-  /** Sends it as a socket would, and keeps the most that the server held. */
+  /** Sends the bytes in chunks like a socket, and returns the peak size of the buffered input. */
   function feed(fixture: ServerFixture, client: FixtureClient, bytes: Uint8Array): number {
     let most = 0;
     for (let at = 0; at < bytes.length && client.closed === ''; at += CHUNK) {

@@ -82,13 +82,13 @@ export class Admission {
     this.#memberCount = ensemble?.members.length ?? 1;
   }
 
-  /** This server's share; one write is always allowed. The leader copies each per learner. */
+  /** This server's share; one write is always allowed. The leader copies writes per learner. */
   get #orderedBytesMax(): number {
     const { bufferBytesMax } = this.#server.headroom.memory;
     return Math.min(ORDERED_BYTES_MAX, bufferBytesMax / 2) / this.#memberCount;
   }
 
-  /** True while a request must wait for others before it goes on. */
+  /** Whether the request throttler must hold new requests. */
   get isFull(): boolean {
     const { requestsMax } = this.#config;
     if (requestsMax === 0) return false;
@@ -151,7 +151,7 @@ export class Admission {
     }
   }
 
-  /** The first request of the connection leaves its queue. */
+  /** Removes the first request from the connection's queue. */
   dequeue(connection: ClientConnection): void {
     const pending = connection.queue.shift();
     if (pending === undefined) return;
@@ -168,7 +168,7 @@ export class Admission {
     if (frameBytes > LARGE_FRAME_BYTES) this.#input.onAnswered(frameBytes);
   }
 
-  /** The connection is gone, and nobody waits for its replies. */
+  /** Discards the queue of a closed connection. */
   dropQueue(connection: ClientConnection): void {
     const { stats } = this.#server;
     const { dropsStale, isStaleWhenClosed } = this.#config;
@@ -181,7 +181,7 @@ export class Admission {
         pending.kind = 'dropped';
         stats.staleRequestsDropped++;
       } else if (pending.isResting || pending.kind === 'asked') {
-        // A write counts as outstanding until it is applied.
+        // Writes are excluded here, because they count as outstanding until they are applied.
         stats.outstandingRequests--;
         if (pending.isResting) this.#restingCount--;
       }
@@ -231,13 +231,13 @@ export class Admission {
     return null;
   }
 
-  /** A held request is ordered now. */
+  /** Marks a held request as submitted for ordering. */
   order(pending: PendingRequest): void {
     pending.kind = 'order';
     this.#orderedBytes += pending.orderedBytes;
   }
 
-  /** A write or sync is no longer in progress, whether or not it was submitted. */
+  /** Called when a write or sync is no longer in progress, whether or not it was submitted. */
   onEnded({ kind, orderedBytes }: PendingRequest): void {
     this.#server.stats.outstandingRequests--;
     if (kind === 'order') this.#orderedBytes -= orderedBytes;

@@ -17,7 +17,7 @@ export class AnswerStats {
   lastCxid = 0;
   /** The zxid of the last reply; -1 after a reset. */
   lastZxid = 0;
-  /** On the monotonic clock. */
+  /** The time of the last reply, on the monotonic clock. */
   lastMs = 0;
   lastLatencyMs = 0;
   #minLatencyMs = 0;

@@ -69,7 +69,7 @@ export function auditServer(
 export class AuditLog {
   /** If true, request bodies must be kept, because a failure is logged from its request. */
   readonly isOn: boolean;
-  /** Transactions may still be discarded, so their lines wait for `confirm`. */
+  /** True while transactions may still be discarded. Their lines are buffered until `confirm`. */
   isTentative = false;
   readonly #server: ServerContext;
   readonly #reader: JuteReader;
@@ -88,17 +88,17 @@ export class AuditLog {
     }
   }
 
-  /** A write was submitted for ordering. */
+  /** Called when a write is submitted for ordering. */
   onSubmitted(pending: PendingRequest): void {
     if (pending.opcode !== OpCode.createSession) this.#inFlight.add(pending);
   }
 
-  /** It was never ordered, and will not be submitted again. */
+  /** Called for a write that was never ordered and will not be resubmitted. */
   onWithdrawn(pending: PendingRequest): void {
     this.#inFlight.delete(pending);
   }
 
-  /** A write was done, or has failed. */
+  /** Called when a write has been applied or has failed. */
   onApplied(pending: PendingRequest, result: ApplyResult): void {
     if (!this.isOn) return;
     this.#inFlight.delete(pending);
@@ -106,13 +106,13 @@ export class AuditLog {
     this.#writeAll(pending, this.#changes(pending, result), outcome);
   }
 
-  /** The tentative results are committed. */
+  /** Logs the tentative results, which are now committed. */
   confirm(): void {
     this.isTentative = false;
     for (const [entry, outcome] of this.#unconfirmed.splice(0)) this.#write(entry, outcome);
   }
 
-  /** The next leader may commit the writes in flight, and then nobody knows who asked for them. */
+  /** Logs in-flight writes now: the next leader may commit them without knowing the requester. */
   onRoleEnded(): void {
     this.isTentative = false;
     for (const [entry] of this.#unconfirmed.splice(0)) this.#write(entry, 'invoked');
@@ -130,7 +130,7 @@ export class AuditLog {
     const who = { session: `0x${int64Hex(sessionHi, sessionLo)}`, ip: connection.remoteHost };
     let user = identities.map((identity) => providers.userName(identity)).join(',');
     for (const [index, change] of changes.entries()) {
-      // A multi has tens of thousands of lines at most, and each would repeat all identities.
+      // Truncate the identities after the first line: a multi can have tens of thousands of lines.
       if (index === 1) user = truncated(printable(user), REPEATED_USER_LENGTH_MAX);
       this.#write({ ...who, user, ...change }, outcome);
     }
@@ -146,7 +146,7 @@ export class AuditLog {
     return this.#ofParts(pending, result);
   }
 
-  /** A session ended, and its ephemeral went with it. */
+  /** Logs the deletion of an ephemeral whose session has ended. */
   #onEphemeralGone(session: string, znode: string): void {
     const operation = 'ephemeralZNodeDeletionOnSessionCloseOrExpire';
     this.#write({ session, user: this.#server.config.userName, operation, znode }, 'success');
@@ -201,13 +201,13 @@ export class AuditLog {
     let at = 0;
     return subResults.flatMap(({ type, path: znode }): Change[] => {
       const op = ops[at];
-      // An operation has one result, but a removeRecursive has one for each znode, its own last.
+      // Each operation has one result, except removeRecursive: one per znode, its root last.
       const hasMore =
         op?.type === OpCode.removeRecursive && type === OpCode.delete && znode !== op.request.path;
       if (!hasMore) at++;
       if (type === OpCode.delete) return [{ operation: 'delete', znode }];
       if (type === OpCode.setData) return [{ operation: 'setData', znode }];
-      // Also the result of an operation that found nothing to do.
+      // An operation that had nothing to change also produces a check.
       if (type === OpCode.check) return [];
       const flags = op !== undefined && 'flags' in op.request ? op.request.flags : -1;
       return [{ operation: 'create', znode, znode_type: ZNODE_TYPES[flags] }];

@@ -53,7 +53,7 @@ export class Authentication {
     this.#config = server.config.authentication;
   }
 
-  /** A connection opened with the given TLS identities, or null without TLS. */
+  /** Called when a connection opens. `proven` holds its TLS identities, or is null without TLS. */
   onOpen(connection: ClientConnection, proven: readonly Id[] | null): void {
     if (proven === null) return;
     this.#server.stats.tlsConnectionCount++;
@@ -103,7 +103,7 @@ export class Authentication {
     return this.#onSaslDone(connection, kerberos.identityOf(userName), 'GSSAPI', token);
   }
 
-  /** A token of the SASL exchange, which belongs to the connection. */
+  /** Handles a token of the connection's SASL exchange. */
   onSasl(connection: ClientConnection, token: Uint8Array): SaslAnswer {
     const { saslUsers } = this.#config;
     if (saslUsers === null) return NOTHING;

@@ -10,7 +10,7 @@ export class BoundSessions {
     return this.#sessions.get(hi, lo);
   }
 
-  /** Binds the session to the connection, as if nothing had been heard of it yet. */
+  /** Binds the session to the connection, and resets the session's flags. */
   bind(hi: number, lo: number, timeoutMs: number, connection: ClientConnection): ClientSession {
     let session = this.#sessions.get(hi, lo);
     if (session === undefined) {
@@ -32,11 +32,11 @@ export class BoundSessions {
 
   onClosed(hi: number, lo: number): void {
     const connection = this.find(hi, lo)?.connection ?? null;
-    // A client that requested the close has its reply written or queued, and closes after it.
+    // If the client requested the close, its connection closes after the reply instead.
     if (connection !== null && !connection.isSayingGoodbye) connection.closeNow();
   }
 
-  /** The log records a move of the session. `unanswered` also reaches its closed connections. */
+  /** Called when a session move is logged. Finds closed connections too, through `unanswered`. */
   supersede(hi: number, lo: number, unanswered: Iterable<PendingRequest>): void {
     this.onMoved(hi, lo);
     const bound = this.find(hi, lo)?.connection ?? null;

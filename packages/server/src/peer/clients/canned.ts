@@ -40,7 +40,7 @@ export class CannedReplies {
     return canned;
   }
 
-  /** For lack of memory or disk space. It has no transaction, so that retries use no disk space. */
+  /** Rejects a write for lack of memory or disk. It has no transaction, so retries use no disk. */
   refusal(connection: ClientConnection, request: OpRequest): PendingRequest {
     const canned = this.of(connection, request, ErrorCode.SYSTEMERROR);
     canned.partCount = partCountOf(this.#server.state.database, request);

@@ -41,7 +41,7 @@ export type ConnectionState = 'new' | 'connecting' | 'open' | 'closing';
 export class ClientSession {
   readonly hi: number;
   readonly lo: number;
-  /** As negotiated on the present connection, milliseconds. */
+  /** The timeout negotiated on the current connection, in milliseconds. */
   timeoutMs: number;
   /** Null while no connection of this server is bound to the session. */
   connection: ClientConnection | null = null;
@@ -49,7 +49,7 @@ export class ClientSession {
   touched = false;
   /** The leader reported that the session moved, although it still has a connection here. */
   hasMoved = false;
-  /** Kept during a change of leader; not yet known whether it moved to another server. */
+  /** The session was kept across a leader change, and may have moved to another server. */
   isDoubtful = false;
 
   constructor(hi: number, lo: number, timeoutMs: number) {
@@ -67,7 +67,7 @@ export class ClientSession {
 /** A connection with less output than this is not blamed for memory pressure. */
 const FLOODED_BYTES_MIN = 4096;
 
-/** What a connection needs of the server. */
+/** The parts of the server that a connection uses. */
 export interface ConnectionOwner {
   readonly ready: Ready;
   readonly stats: ServerStats;
@@ -78,7 +78,7 @@ export interface ConnectionOwner {
     /** Returning false pauses the reader after this frame. */
     onFrame(connection: ClientConnection, buffer: Uint8Array, start: number, end: number): boolean;
   };
-  /** The first frame. */
+  /** Handles the connection's first frame. */
   onConnect(connection: ClientConnection, buffer: Uint8Array, start: number, end: number): void;
   onFrameError(
     connection: ClientConnection,
@@ -108,19 +108,19 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
   isSecure = false;
   readonly reader: FrameReader;
   readonly queue = new RingQueue<PendingRequest>();
-  /** Replaced, never changed, when an identity is added: requests keep the list they came with. */
+  /** Copied on write, so that each request keeps the identities that it arrived with. */
   identities: readonly Id[];
-  /** How many times its size a write may have as a transaction, whose `auth` ACLs are expanded. */
+  /** The factor by which expanding `auth` ACLs may enlarge a write's transaction. */
   aclFactor = 1;
   speaksKeeper = false;
   /** The SASL exchange, null before its first token. */
   sasl: DigestMd5 | null = null;
   state: ConnectionState = 'new';
   session: ClientSession | null = null;
-  /** Whether the ConnectRequest carried the readOnly byte: the response repeats it then. */
+  /** Whether the ConnectRequest had the readOnly byte. If so, the response has one too. */
   saysReadOnly = false;
   readonly openedMs: number;
-  /** When the last bytes came. */
+  /** When data was last received. */
   heardMs: number;
   packetsReceived = 0;
   packetsSent = 0;
@@ -131,7 +131,7 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
   queuedScanCount = 0;
   /** When its queue last grew to `PIPELINE_LENGTH` or more. */
   pipelinedMs = Number.NEGATIVE_INFINITY;
-  /** True while the outstanding limit keeps it from being read. */
+  /** True while reading is paused by the limit on outstanding requests. */
   throttled = false;
   workMark = 0;
   excessWork = 0;
@@ -167,12 +167,12 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
     return `/${formatHostPort({ host: this.remoteHost, port: this.remotePort })}`;
   }
 
-  /** False once it is closed or about to be: nobody waits for a reply any more. */
+  /** Whether a request is unanswered. False once the connection is closed or about to be. */
   get awaitsReply(): boolean {
     return !this.destroy && this.queue.length > 0;
   }
 
-  /** Its closeSession is answered: it closes after the reply, which may still be queued. */
+  /** Whether the connection closes after its closeSession reply, which is written or queued. */
   get isSayingGoodbye(): boolean {
     const last = this.queue.peek(this.queue.length - 1);
     return this.closeAfterFlush || (last !== undefined && last.closes && last.reply !== null);
@@ -228,17 +228,17 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
     this.shared ??= [];
     this.shared.push({ at: w.position, bytes });
     this.#sharedBytes += bytes.length;
-    // They count against the limits of output from now on.
+    // Shared bytes count against the output limits immediately.
     this.unsentBytes += bytes.length;
     return true;
   }
 
-  /** The length so far of the reply begun at `frame`, with what it shares. */
+  /** Returns the current length of the reply begun at `frame`, including shared bytes. */
   replyBytes(frame: number): number {
     return this.bytes.position - frame + this.#sharedBytes;
   }
 
-  /** Completes the frame begun at `frame`; with an error the body is dropped, unless it is kept. */
+  /** Completes the frame begun at `frame`. On an error, drops the body unless `keepsBody`. */
   endReply(frame: number, zxid: number, err: number, keepsBody = false): void {
     const w = this.bytes;
     if (err !== 0 && !keepsBody) w.reset(frame + REPLY_HEAD_BYTES);
@@ -254,7 +254,7 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
     this.onSent();
   }
 
-  /** One packet was written to `bytes`. */
+  /** Called after a packet has been written to `bytes`. */
   onSent(): void {
     this.packetsSent++;
     this.#owner.stats.packetsSent++;
@@ -304,12 +304,12 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
  */
 export type PendingKind = 'order' | 'read' | 'canned' | 'held' | 'dropped' | 'asked';
 
-/** A request's header, which is not in its body. */
+/** The size of a request's header, which the body's size does not include. */
 const HEADER_BYTES = 8;
 /** Approximate memory overhead of a queued request. */
 const OVERHEAD_BYTES = 256;
 
-/** Stands for the last zxid applied at the moment of the reply. */
+/** A placeholder for the last applied zxid at the time of the reply. */
 export const ZXID_CURRENT = -3;
 
 /**
@@ -337,11 +337,11 @@ export class PendingRequest implements OpRequest {
   reply: Uint8Array | null = null;
   /** The code of a canned reply. For a write, overrides the code of a refusal unless OK. */
   err: PeerCode = 0;
-  /** Zxid of a canned reply's header; ZXID_CURRENT for the last one applied when it leaves. */
+  /** The zxid in a canned reply's header; ZXID_CURRENT means the last one applied at send time. */
   replyZxid: number = ZXID_CURRENT;
   /** The token in a canned SASL reply. */
   saslToken: Uint8Array | null = null;
-  /** In a canned reply to a multi, the number of results that carry `err` instead of the header. */
+  /** If nonzero, a canned multi reply reports `err` in this many results, not in its header. */
   partCount = 0;
   /** The connection closes after this reply, which is always the last in its queue. */
   closes = false;
@@ -376,12 +376,12 @@ export class PendingRequest implements OpRequest {
     return OVERHEAD_BYTES + this.frameBytes;
   }
 
-  /** It only waits for the earlier replies. */
+  /** Whether the request is waiting only for earlier replies. */
   get isResting(): boolean {
     return this.kind === 'read' || this.kind === 'canned';
   }
 
-  /** Its reply is not known, and reading it now would be too early. */
+  /** Whether the request has no reply yet and cannot be executed as a read now. */
   get isAwaiting(): boolean {
     const { kind } = this;
     if (kind === 'asked') return true;

@@ -9,12 +9,12 @@ import type { ClientConnection } from './client-connection.ts';
 import { ConnectionLimits, type TooMany } from './connection-limits.ts';
 import { ConnectionLog } from './connection-log.ts';
 
-/** A connection that never shook hands is closed after this long (`nio.sessionlessCnxnTimeout`). */
+/** A connection with no handshake is closed after this long (`nio.sessionlessCnxnTimeout`). */
 export const SESSIONLESS_TIMEOUT_MS = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
 /** A connection that has sent nothing for this long may be evicted for a new one. */
 const SILENT_MS_MIN = 2000;
-/** Fewer connections are not what fills the memory. */
+/** Up to this many connections use too little memory to need a memory check. */
 const MANY_CONNECTIONS = 1000;
 const LOOPBACK = /^(127\.|[0:]+:1$)/;
 
@@ -110,7 +110,7 @@ export class ClientConnections {
       }
       const idleMs = now - connection.heardMs;
       if (session === null) {
-        // A four-letter word that is being answered.
+        // Skip a connection that is still receiving the reply to a four-letter word.
         if (connection.state === 'closing') continue;
         if (now - connection.openedMs <= SESSIONLESS_TIMEOUT_MS) continue;
         this.#server.stats.sessionlessConnectionsExpired++;
