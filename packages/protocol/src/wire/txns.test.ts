@@ -108,7 +108,7 @@ test('a create without parentCversion reads as the oldest form', () => {
   assert.equal(r.failed, false);
 });
 
-/** Paths, digest behind them, and the paths that must be read. */
+/** Each row has a test name, the paths, and whether a digest follows them. */
 const CLOSE_SESSIONS: readonly (readonly [string, readonly string[] | null, boolean])[] = [
   ['without a body', null, false],
   ['without a body but with a digest', null, true],

@@ -44,7 +44,7 @@ export const DIGEST_VERSION = 2;
 export const PARENT_CVERSION_NONE = -1;
 
 const txnHeader = record({
-  /** Session id; of the new session for createSession, 0 for transactions of the server itself. */
+  /** The session ID: the new one for createSession, 0 for the server's own transactions. */
   clientHi: int,
   clientLo: int,
   cxid: int,
@@ -57,7 +57,7 @@ const txnHeader = record({
 export type TxnHeader = ValueOf<typeof txnHeader>;
 export const { read: readTxnHeader, write: writeTxnHeader } = txnHeader;
 
-/** State of the whole tree after the transaction. */
+/** The digest of the whole tree after the transaction. */
 const txnDigest = record({ version: int, digestHi: int, digestLo: int });
 export type TxnDigest = ValueOf<typeof txnDigest>;
 export const { write: writeTxnDigest } = txnDigest;
@@ -96,12 +96,12 @@ const deleteTxn = record({ path: text });
 export type DeleteTxn = ValueOf<typeof deleteTxn>;
 export const { read: readDeleteTxn, write: writeDeleteTxn } = deleteTxn;
 
-/** With the resulting version. */
+/** `version` is the znode's version after the change. */
 const setDataTxn = record({ path: text, data, version: int });
 export type SetDataTxn = ValueOf<typeof setDataTxn>;
 export const { read: readSetDataTxn, write: writeSetDataTxn } = setDataTxn;
 
-/** With the resulting aversion. */
+/** `version` is the znode's aversion after the change. */
 const setAclTxn = record({ path: text, acl: aclsOrNull, version: int });
 export type SetACLTxn = ValueOf<typeof setAclTxn>;
 export const { read: readSetACLTxn, write: writeSetACLTxn } = setAclTxn;
@@ -111,13 +111,13 @@ export type CreateSessionTxn = ValueOf<typeof createSessionTxn>;
 export const { read: readCreateSessionTxn, write: writeCreateSessionTxn } = createSessionTxn;
 
 export interface CloseSessionTxn {
-  /** The session's ephemerals. Null in the form without a body: all that it owns when applied. */
+  /** The session's ephemerals. Null (no body) means all that it owns at apply time. */
   readonly paths: readonly string[] | null;
 }
 
 /**
- * Accepts the form without a body, and the same followed by a digest: 12 bytes that begin with the
- * digest's version cannot be a list, since two paths take 14 bytes at least.
+ * Also accepts a transaction without a body, with or without a digest. Twelve bytes that begin with
+ * the digest version (2) cannot be a path list, because two paths take at least 14 bytes.
  */
 export function readCloseSessionTxn(r: JuteReader): CloseSessionTxn {
   const position = r.position;

@@ -34,7 +34,7 @@ export interface ActionAnswer {
 }
 
 export interface ActionOptions extends AdminSettings {
-  /** Where snapshots are. */
+  /** The snapshot directory. */
   readonly directory: string;
   readonly warn: (message: string) => void;
   readonly inform: (message: string) => void;
@@ -42,7 +42,7 @@ export interface ActionOptions extends AdminSettings {
 
 /** The temporary file that holds an uploaded snapshot while it is read. */
 const RESTORED_FILE = 'zabra.restored';
-/** Read in one turn. */
+/** Bytes read per event loop turn. */
 const SLICE_BYTES = 512 * 1024;
 /** The body contains only a number. */
 const BODY_BYTES_MAX = 4096;
@@ -65,7 +65,7 @@ export class AdminActions {
     this.#identity.close();
   }
 
-  /** Null for a command that is none of these. */
+  /** Runs the command. Returns null if this class does not implement it. */
   async answer(
     name: string,
     request: http.IncomingMessage,

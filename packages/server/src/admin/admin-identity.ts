@@ -19,9 +19,9 @@ import { onChainRefused, peerCertificate, presentedChain } from '../io/tls/prese
 
 export class AdminIdentity {
   readonly #isHttps: boolean;
-  /** Null if the port's own truststore is all that counts. */
+  /** Null if only the port's own truststore is checked. */
   readonly #stores: readonly [port: LastGoodTrust, clients: LastGoodTrust] | null;
-  /** One for all requests, so that they share its CRLs. */
+  /** Shared by all requests, so that they reuse its CRLs. */
   readonly #trust: PeerTrust | null;
 
   constructor(
@@ -36,7 +36,7 @@ export class AdminIdentity {
     this.#trust = clientTrust === null ? null : new PeerTrust(clientTrust.revocation, warn);
   }
 
-  /** Rejects with the reason when the caller has none. */
+  /** Returns the caller's `x509` identities. Rejects with the reason if there are none. */
   async of(socket: net.Socket): Promise<readonly Id[]> {
     const isValidated = socket instanceof TLSSocket && socket.authorized;
     const certificate = isValidated ? peerCertificate(socket) : undefined;

@@ -24,9 +24,9 @@ export interface AdminOptions extends ActionOptions {
   readonly gate: SocketGate;
 }
 
-/** Pieces of JSON that are made in one turn; each is a microsecond or less. */
+/** JSON fragments generated per event loop turn; each takes at most a microsecond. */
 const PIECES_PER_TURN = 4000;
-/** Characters written together; an answer that is shorter has a Content-Length, as with Jetty. */
+/** Characters per write. A shorter response has a Content-Length, as in Jetty. */
 const CHUNK_LENGTH = 32_768;
 const REQUEST_MS_MAX = 30_000;
 const SERVING_POLL_MS = 1000;
@@ -71,7 +71,7 @@ export class AdminServer {
     return bound.port;
   }
 
-  /** The ACL of the root is known only when the server serves. */
+  /** Defers the check until the server is serving, because it needs the root's ACL. */
   #warnOfExposure(): void {
     if (!this.#adapter.isServing) {
       setTimeout(() => this.#warnOfExposure(), SERVING_POLL_MS).unref();

@@ -31,7 +31,7 @@ export function adminWorld({ peer, edge }: ServerSettings): AdminWorld {
   };
 }
 
-/** Null for plain HTTP alone. Throws ConfigError when the files cannot be used. */
+/** Returns null if TLS is off. Throws ConfigError if the TLS files cannot be used. */
 export function adminPreface(
   { tls, takesPlain }: AdminSettings,
   log: LogSink,

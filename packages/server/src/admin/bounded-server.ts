@@ -11,7 +11,7 @@ import { AssertionError } from '@zabra/protocol';
 const CONNECTIONS_MAX = 256;
 
 export interface BoundedOptions {
-  /** From the connection, or the previous response, to the last byte of a request. */
+  /** Time limit for receiving a request, counted from the connect or the previous response. */
   readonly requestMsMax: number;
   /** How long a connection may make no progress. */
   readonly stillMsMax: number;
@@ -34,7 +34,7 @@ export function boundedServer(
 ): http.Server {
   const server = http.createServer((request, response) => {
     handle(request, response).catch((error: unknown) => {
-      // A broken invariant of the state stops the server, whoever found it.
+      // A failed assertion must stop the server, even if it occurs in an HTTP handler.
       if (error instanceof AssertionError) throw error;
       // A caller that hangs up is not an error of the server.
       if (response.destroyed) return;

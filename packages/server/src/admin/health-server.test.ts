@@ -196,7 +196,7 @@ describe('HealthServer, connections without a request', () => {
     const silent: net.Socket[] = [];
     for (let count = 0; count < PLACES; count++) {
       const socket = net.connect(port, '127.0.0.1');
-      // Half a request is none.
+      // A connection with an incomplete request still counts as idle.
       if (count % 2 === 1) socket.write('GET /live HT');
       await once(socket, 'connect');
       silent.push(socket);

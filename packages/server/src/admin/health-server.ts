@@ -17,7 +17,7 @@ import type { HealthSource, MetricsText } from './metrics-text.ts';
 
 interface HealthOptions {
   readonly host: string;
-  /** 0 is any free one. */
+  /** 0 selects any free port. */
   readonly port: number;
   readonly memoryBytes: number;
   /** The naming scheme of `/metrics`; ZooKeeper 3.9's by default. */
@@ -26,7 +26,7 @@ interface HealthOptions {
   readonly onError?: (message: string) => void;
 }
 
-/** From the connection to the last byte of its request. */
+/** Time limit for receiving a complete request after the client connects. */
 const REQUEST_MS_MAX = 3000;
 /** How long a connection may make no progress, for example by not reading its response. */
 const STILL_MS_MAX = 10_000;

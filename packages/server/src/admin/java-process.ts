@@ -62,7 +62,7 @@ function gauge(name: string, help: string, samples: readonly Sample[]): Family {
   return { name, help, kind: 'gauge', samples };
 }
 
-/** prom-client watches them already, as a histogram. */
+/** Reads garbage collection statistics from prom-client's existing histogram. */
 async function collections(own: Registry): Promise<Sample[]> {
   const metric = await own.getSingleMetric('nodejs_gc_duration_seconds')?.get();
   const values: readonly { metricName?: string; value: number; labels: object }[] =

@@ -36,7 +36,7 @@ const RENAMED: readonly (readonly [RegExp, string])[] = [
   [/^jvm_classes_loaded$/, 'jvm_classes_currently_loaded'],
 ];
 
-/** What tells the rows of a set apart. */
+/** A unique ID for a row: the metric name, plus the key if it has one. */
 export const rowId = ({ name, key }: MetricRow): string => (key === null ? name : `${name}/${key}`);
 
 export function familiesOf(
@@ -69,7 +69,7 @@ function samplesOf(row: MetricRow, names: MetricNames, readQuantile: ReadQuantil
   ];
 }
 
-/** The name that a family has in that version. */
+/** The family's name in the given ZooKeeper version. */
 export function nameIn(names: MetricNames, { name, kind }: Family): string {
   if (names === '3.9') return name;
   if (kind === 'counter') return name.endsWith('_total') ? name : `${name}_total`;

@@ -12,7 +12,7 @@ import type { MetricRow } from '../peer/view/metrics.ts';
 import { javaFamilies } from './java-process.ts';
 import { type Family, familiesOf, type MetricNames, nameIn, rowId } from './metric-families.ts';
 
-/** What the health port asks of a server, answered from memory at once. */
+/** The server methods that the health port calls. They return immediately, without I/O. */
 export type HealthSource = Pick<Peer, 'status' | 'metrics'>;
 
 export class MetricsText {

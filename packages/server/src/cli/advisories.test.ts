@@ -21,7 +21,7 @@ function fileOf(name: string, ...lines: readonly string[]): string {
 }
 
 test('CVE-2026-115448: a tree deeper than the call stack is saved, loaded and listed', async () => {
-  // On a small stack a small tree is deep enough: a function can call itself 1,300 times.
+  // This stack allows only 1,300 recursive calls, so a small tree is deep enough.
   const [stack, depth] = ['--stack-size=120', 2000];
   const run = async (...args: readonly string[]): Promise<string> => {
     const program = new Program(process.execPath, [stack, ...args]);

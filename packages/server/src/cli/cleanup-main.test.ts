@@ -23,7 +23,7 @@ function cleanup(...args: readonly string[]): ReturnType<typeof spawnSync> {
   });
 }
 
-/** A snapshot of the same content at each of the zxids, and a log that begins before each. */
+/** Writes an identical snapshot at each zxid, and a log file that begins before each. */
 function fill(zxids: readonly string[]): void {
   const found = fs.readdirSync(GOLDEN, { recursive: true }).map(String);
   const snapshot = found.find((name) => /snapshot\.[0-9a-f]+$/.test(name)) ?? '';

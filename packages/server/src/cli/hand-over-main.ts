@@ -12,7 +12,7 @@ import { wordTls } from '../remote/session.ts';
 import { EXIT_FAILED, EXIT_INVALID, endWith, say } from './terminal/exit.ts';
 
 export interface HandOverOptions {
-  /** To the server that is named, instead of away from it. */
+  /** Transfers leadership to the given server instead of away from it. */
   readonly to?: boolean;
   readonly secure?: boolean;
 }

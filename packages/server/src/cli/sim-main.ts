@@ -12,7 +12,7 @@ import type { TraceListener } from '../sim/trace.ts';
 export interface SimArguments {
   /** The first seed, decimal. */
   readonly seed: string;
-  /** How many seeds from there on, decimal. */
+  /** The number of consecutive seeds to run, decimal. */
   readonly count: string;
   /** Prints every event of the runs. */
   readonly trace?: boolean;
@@ -22,7 +22,7 @@ export interface SimArguments {
 
 const EXIT_VIOLATION = 1;
 const EXIT_INVALID = 2;
-/** A line of progress after this many seeds. */
+/** Progress is printed once per this many seeds. */
 const PROGRESS_SEEDS = 100;
 
 export function runSim({ seed, count, trace, damage }: SimArguments): void {

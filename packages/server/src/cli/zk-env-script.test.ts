@@ -22,7 +22,7 @@ afterEach(() => fs.rmSync(root, { recursive: true }));
 
 const PRINT = 'printf "|%s|%s|%s|" "$ZK_SERVER_HEAP" "$JVMFLAGS" "$ZOO_LOG_DIR"';
 
-/** The variables that a server would get, each between bars. */
+/** Sources the file, and prints the server's variables separated by `|`. */
 function sourced(file: string, text: string | Buffer, print = PRINT): ReturnType<typeof spawnSync> {
   fs.writeFileSync(path.join(root, file), text);
   return spawnSync('bash', ['--norc', '-c', `. ${SCRIPTS}/zkEnv.sh; ${print}`], {

@@ -34,7 +34,7 @@ async function run(...args: readonly string[]): Promise<Ran> {
   return { code, out: script.out, err: script.err };
 }
 
-/** The file that an operator of Apache's server has beside zoo.cfg. */
+/** Writes a `java.env`, which operators of Apache's server keep next to zoo.cfg. */
 function writeFlags(directory: string, flags: string): void {
   fs.mkdirSync(directory, { recursive: true });
   fs.writeFileSync(path.join(directory, 'java.env'), `SERVER_JVMFLAGS="${flags}"\n`);
@@ -62,7 +62,7 @@ describe('zkServer.sh', () => {
       const again = await run('start', config);
       assert.equal(again.out, `Starting zookeeper ... already running as process ${pid}.\n`);
       assert.equal(again.code, 1);
-      // Flags of another directory, which both halves of a restart must hear of.
+      // `restart` must pass `--config` on to both `stop` and `start`.
       const flags = path.join(root, 'flags');
       writeFlags(flags, '-Dzookeeper.4lw.commands.whitelist=ruok');
       const restarted = await run('--config', flags, 'restart', config);
@@ -141,7 +141,7 @@ describe('zkServer.sh, with other configurations', () => {
   it('uses the flags next to a configuration that is given by path', async () => {
     writeFlags(root, '-Dzookeeper.4lw.commands.whitelist=ruok');
     const env = { ...process.env, ZOO_LOG_DIR: path.join(root, 'logs') };
-    // A name in the present directory is a path as well.
+    // A file name in the working directory also counts as a path.
     for (const config of [path.join(root, 'zoo.cfg'), 'zoo.cfg']) {
       const args = ['start-foreground', config];
       const server = new Program(SCRIPT, args, { cwd: root, env });
@@ -163,7 +163,7 @@ describe('zkServer.sh, with other configurations', () => {
       return new Program(path.join(home, 'bin/zkServer.sh'), args, { cwd: root }).ended;
     };
     try {
-      // It calls the script again, for `stop` and `start`.
+      // `restart` invokes the script again, for `stop` and `start`.
       await script('restart');
       await waitForWord(port, 'ruok', /^imok$/);
     } finally {

@@ -27,9 +27,9 @@ import { type ConfigKey, KEYS } from './server-keys.ts';
 
 export interface AcceptedKey extends ConfigKey<unknown> {
   readonly effect: 'none' | 'warn' | 'refuse';
-  /** The value at which `effect` applies, whatever its case; `*` is any. */
+  /** The value that triggers `effect`, case-insensitive; `*` matches any value. */
   readonly trigger: string;
-  /** Why it has no effect. */
+  /** Why the server does not use the key. */
   readonly meaning: string;
 }
 

@@ -19,7 +19,7 @@ export interface AdminSettings extends HttpPlace {
   readonly idleMsMax: number;
   /** The key material of the quorum ports; null for plain HTTP only. */
   readonly tls: TlsIdentity | null;
-  /** What the `x509` scheme validates a caller's certificate against. */
+  /** The trust settings with which the `x509` scheme validates a caller's certificate. */
   readonly clientTrust: TlsTrust | null;
   /** Plain HTTP is accepted in addition to TLS. */
   readonly takesPlain: boolean;
@@ -70,7 +70,7 @@ export function adminSettings(
   return {
     ...place,
     url: values.get('admin.commandURL').replace(/\/+$/, ''),
-    // A socket throws for a negative timeout. As in Jetty, that and 0 mean none.
+    // As in Jetty, 0 or less disables the timeout. Node's sockets reject negative values.
     idleMsMax: Math.min(Math.max(0, values.get('admin.idleTimeout')), TIMER_MS_MAX),
     tls: identity === null ? null : { ...identity, clientAuth },
     clientTrust: clientTrust(values),
@@ -88,7 +88,7 @@ export function adminAsksCertificates(values: ConfigValues): boolean {
   return speaksTls && values.get('admin.needClientAuth');
 }
 
-/** For a root that is open to all: what anyone on the network can do, or null for nothing. */
+/** Describes what anyone on the network can do if the root's ACL is open; null if nothing. */
 export function exposureWarning(admin: AdminSettings): string | null {
   const { host, tls, takesPlain, takesSnapshots, takesRestores } = admin;
   const needsCertificate = tls?.clientAuth === 'need' && !takesPlain;

@@ -13,7 +13,7 @@ import { isZone } from './time-zone.ts';
 type Part = string | DateFormat | number;
 
 export interface ArchivePattern {
-  /** Of the absolute name, without the suffix of the compression. */
+  /** The parts of the absolute path, without the compression suffix. */
   readonly parts: readonly Part[];
   readonly compression: '' | '.gz' | '.zip';
   /** Null without a date. */

@@ -13,7 +13,7 @@ interface Output {
   readonly threshold: number;
 }
 
-/** The cause and its remedy; null if the lines are logged. */
+/** A warning with the cause and the remedy; null if the audit lines are logged. */
 export function hiddenAuditWarning({ loggers, threshold, forcedLevel }: LogPlan): string | null {
   const logger = auditLoggerOf(loggers);
   const all: Output[] = [];

@@ -112,7 +112,7 @@ function requiredSchemes(values: ConfigValues, schemes: SchemeOptions): readonly
   return [...required];
 }
 
-/** Null without a section for the server, unless a section was asked for by name. */
+/** Null if the server's JAAS section is missing; throws if `sasl.serverconfig` names it. */
 function readSaslUsers(values: ConfigValues): SaslUsers | null {
   const isAsked = values.has('sasl.serverconfig');
   const section = (isAsked ? neededSection : findSection)(values, 'sasl.serverconfig');

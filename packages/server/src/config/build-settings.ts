@@ -63,7 +63,7 @@ export interface Identity {
   readonly maxSessionTimeoutMs: number;
 }
 
-/** Server id of a standalone server, whatever `myid` says: the high byte of its session ids. */
+/** A standalone server's ID, regardless of `myid`. It is the high byte of its session IDs. */
 const STANDALONE_SID = 1;
 /** Minimum number of snapshots that purging keeps. */
 export const SNAP_RETAIN_MIN = 3;
@@ -82,7 +82,7 @@ export function securitySettings(
   const tls = tlsSettings(values, hasSecurePort);
   return {
     tls,
-    // A certificate is an identity only where there is TLS.
+    // The `x509` scheme is available only with TLS.
     authentication: authenticationSettings(values, tls !== null || adminAsksCertificates(values)),
     quorumTls: isMember ? quorumTlsSettings(values) : null,
     quorumAuth: isMember ? quorumAuthConfig(values) : null,

@@ -18,7 +18,7 @@ export function dateText(ms: number): string {
   return `${weekday} ${month} ${day} ${time} ${letters} ${date.getFullYear()}`;
 }
 
-/** Such as `CET`; of this machine's zone unless another one is given. */
+/** The time zone abbreviation, such as `CET`. The default zone is this machine's. */
 export function zoneLetters(date: Date, timeZone?: string): string {
   // Try the locales one at a time, because each lookup is expensive.
   for (const locale of LOCALES) {

@@ -23,7 +23,7 @@ const BACKSLASH = 'a single backslash is dropped; write "/" or "\\\\"';
 const COMMENT = 'the trailing comment is part of the value; move it to its own line';
 const RELATIVE = 'it depends on the working directory; use an absolute path';
 
-/** A line of zoo.cfg, and the one sentence about it. */
+/** Each row has a zoo.cfg line and the single message expected for it. */
 const ROWS: readonly (readonly [line: string, sentence: string])[] = [
   ['maxClientCnxn=200', 'Unknown key "maxClientCnxn": the key is "maxClientCnxns"'],
   [
@@ -89,7 +89,7 @@ const FLAG_ROWS: readonly (readonly [flag: string, sentences: readonly string[]]
   ['-Dzookeeper.authProvider.1=x', []],
 ];
 
-/** What the configurations of widespread distributions and guides consist of. */
+/** Configurations from popular distributions and guides. */
 const USUAL: Readonly<Record<string, readonly string[]>> = {
   "Apache's sample": [
     '# The number of milliseconds of each tick',
@@ -181,7 +181,7 @@ describe('configFindings', () => {
     for (const place of ['/data', './data', '/srv/my zookeeper/#1', "/srv/o'neil"]) {
       assert.deepEqual(sentences(`dataDir=${place}`), []);
     }
-    // As Java writes them.
+    // The escapes that Java itself writes cause no warning.
     assert.deepEqual(sentences('dataDir=/srv/a\\:b\\=c\\\\d\\u00e9'), []);
   });
 

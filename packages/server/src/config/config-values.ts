@@ -158,7 +158,7 @@ export function isKnownKey(name: string): boolean {
   return KNOWN_KEYS.has(name) || ACCEPTED_PREFIXES.some((prefix) => name.startsWith(prefix));
 }
 
-/** The same for a system property. */
+/** Whether ZooKeeper or Zabra knows this system property. */
 export function isKnownProperty(name: string): boolean {
   return (
     KNOWN_PROPERTIES.has(name) ||

@@ -49,7 +49,7 @@ describe('openDataDirectories', () => {
   });
 
   it('creates them with the group of the volume and the modes of the umask', () => {
-    // A group that is not this process's own, where that can be had.
+    // Use a group other than this process's own, which requires root.
     if (process.getuid?.() === 0) fs.chownSync(root, 0, 12_345);
     fs.chmodSync(root, 0o2775);
     const umask = process.umask(0o022);
@@ -124,7 +124,7 @@ describe('openDataDirectories, with conflicting files', () => {
     ['log.1', 0o200, true],
     ['snapshot.0', 0o200, true],
     ['zabra.watermark', 0o400, true],
-    // Nobody writes to these, or they are replaced.
+    // The server never writes to these files in place.
     ['acceptedEpoch', 0o400, false],
     ['log.1', 0o400, false],
     ['notes', 0o000, false],

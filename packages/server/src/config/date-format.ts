@@ -89,7 +89,7 @@ function literalOf(token: string, library: Library): string {
   if (token === "'") throw new Error('a quote in the date format is not closed');
   if (token === "''") return "'";
   if (token.startsWith("'")) return token.slice(1, -1).replaceAll("''", "'");
-  // Brackets enclose an optional section, and a timestamp has every field.
+  // Brackets mark an optional section. It is always printed, since all fields are available.
   return library === 'logback' && '[]'.includes(token) ? '' : token;
 }
 

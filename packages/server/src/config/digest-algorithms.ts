@@ -6,7 +6,7 @@
 
 import { type Rule, strict } from './parse-rules.ts';
 
-/** From the Java name, in lower case, to the one of Node. */
+/** Maps the lower-case Java name to Node's name. */
 const ALGORITHMS: ReadonlyMap<string, string> = new Map([
   ['md5', 'md5'],
   ['sha', 'sha1'],

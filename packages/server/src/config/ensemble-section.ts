@@ -77,7 +77,7 @@ export function clientAddress(
   if (fixed.port === own.port && isSame) return own;
   const isNamed = [fixed, own].some(({ host }) => net.isIP(canonicalHost(host)) === 0);
   if (fixed.port === own.port && isNamed && !isEveryHost(own.host)) {
-    // Comparing them would need DNS, whose answer may change.
+    // Comparing the two hosts would need a DNS lookup, whose result may change.
     values.warn(
       `The client address is set twice; using ${own.host} from the server.N line. Check ` +
         `that it resolves to the same address as ${fixed.host} (${key}Address)`,
@@ -104,7 +104,7 @@ export function portAddress(values: ConfigValues, key: PortKey): ClientAddress |
 
 interface DynamicEntries {
   readonly entries: readonly ConfigEntry[];
-  /** All lines of the same file. */
+  /** All lines of the file that contains the server list. */
   readonly lines: readonly ConfigLine[];
   readonly version: number;
 }

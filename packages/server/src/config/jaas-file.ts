@@ -19,7 +19,7 @@ export interface LoginModule {
 }
 
 const FLAGS: ReadonlySet<string> = new Set(['required', 'requisite', 'sufficient', 'optional']);
-/** Comments and blanks, quoted texts, words, and single characters: a group for each. */
+/** One capture group each for comments or blanks, quoted strings, words and single characters. */
 const BLANK = /(\/\/[^\n\r]*|\/\*[^]*?\*\/|\s+)/;
 const QUOTED = /"((?:[^"\\\n\r]|\\[^\n\r])*)"/;
 const WORD = /([\w$.*\-\u00a0-\uffff]+)/;
@@ -35,7 +35,7 @@ const ESCAPED: Readonly<Record<string, string>> = {
   v: '\x0b',
 };
 
-/** Sections by name. `property` gives what `${name}` stands for. Throws ConfigError. */
+/** Returns the sections by name. `property` resolves `${name}`. Throws ConfigError. */
 export function parseJaas(
   text: string,
   property: (name: string) => string | undefined,

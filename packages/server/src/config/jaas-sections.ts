@@ -12,7 +12,7 @@ import { BUILT_IN } from './java-properties.ts';
 import { checkPlainText } from './properties-file.ts';
 
 const DIGEST_MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
-/** Like the module above, they only hold options, so ZooKeeper takes them in its place. */
+/** These modules only hold options, so ZooKeeper accepts them in place of DigestLoginModule. */
 const KAFKA_MODULES: ReadonlySet<string> = new Set([
   'org.apache.kafka.common.security.plain.PlainLoginModule',
   'org.apache.kafka.common.security.scram.ScramLoginModule',
@@ -41,7 +41,7 @@ export function findSection(values: ConfigValues, key: SectionKey): JaasSection 
   if (modules === undefined) return null;
   const where = `the section "${name}" of "${file}"`;
   const foreign = modules.find(({ className }) => KAFKA_MODULES.has(className));
-  // Apache's servers read no users from it, and refuse every member.
+  // Apache's servers read no quorum users from a Kafka module, and so reject every member.
   if (foreign !== undefined && key === 'quorum.auth.server.saslLoginContext') {
     throw new ConfigError(
       `Cannot use ${where}: expected ${DIGEST_MODULE}, found ${foreign.className}`,
@@ -55,7 +55,7 @@ export interface KerberosLogin {
   readonly keytab: string;
 }
 
-/** Null when the section is not there, or logs in by other means. */
+/** Null if the section is missing or does not use Kerberos. */
 export function kerberosLogin(values: ConfigValues, key: SectionKey): KerberosLogin | null {
   const file = values.get('java.security.auth.login.config');
   const name = values.get(key);
@@ -71,11 +71,11 @@ export function kerberosLogin(values: ConfigValues, key: SectionKey): KerberosLo
   if (principal === '*') {
     throw new ConfigError(`Cannot use principal="*" in ${where}: name one principal of the keytab`);
   }
-  // Java takes the type in lower case too.
+  // Java also accepts the type prefix in lower case.
   return { principal, keytab: keytab.replace(/^file:/, 'FILE:') };
 }
 
-/** Null if there is none. Otherwise it warns of the other modules. */
+/** Returns the first Kerberos module and warns about other modules; null if there is none. */
 export function firstKerberosModule(
   values: ConfigValues,
   modules: readonly LoginModule[],
@@ -103,7 +103,7 @@ export function readJaas(
   file: string,
 ): ReadonlyMap<string, readonly LoginModule[]> {
   return attempt(`Cannot use the JAAS file "${file}"`, () => {
-    // Java takes a URL too, and a leading "=" for "this file alone".
+    // Java also accepts a URL, and a leading "=" that means "use only this file".
     const place = file.replace(/^=/, '');
     const bytes = fs.readFileSync(
       place.startsWith('file:/') ? new URL(place) : place.replace(/^file:/, ''),
@@ -119,7 +119,7 @@ export function readJaas(
   });
 }
 
-/** The options of each login; `where` names the section in a refusal. */
+/** The options of each login; `where` names the section in error messages. */
 export function digestOptions(
   modules: readonly LoginModule[],
   where: string,

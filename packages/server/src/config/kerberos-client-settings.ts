@@ -32,11 +32,11 @@ const OPTIONS: ReadonlySet<string> = new Set([
 ]);
 
 export interface ServerPrincipalSettings {
-  /** For all servers; null to build it from `service` and the host. */
+  /** The principal of all servers; null to build it from `service` and the host. */
   readonly principal: string | null;
   readonly service: string;
   readonly canonicalizes: boolean;
-  /** For a principal without one; null for the client's realm. */
+  /** The realm for a principal that has none; null for the client's realm. */
   readonly realm: string | null;
 }
 
@@ -115,7 +115,7 @@ function flagOf(values: ConfigValues, name: string, text: string | undefined): b
   return text.toLowerCase() === 'true';
 }
 
-/** Java takes the type in lower case too. */
+/** Java also accepts the type prefix in lower case. */
 function withType(name: string): string {
   return name.replace(/^file:/, 'FILE:');
 }

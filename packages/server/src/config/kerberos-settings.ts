@@ -14,7 +14,7 @@ import { parseNameRules } from './name-rules.ts';
 interface MemberLogins {
   readonly accepting: KerberosLogin;
   readonly dialing: KerberosLogin;
-  /** The server logs in on the connections that it opens. */
+  /** Whether this server must authenticate on outgoing connections. */
   readonly mustDial: boolean;
 }
 
@@ -70,7 +70,7 @@ export function memberPrincipals(
     return parsePrincipal(name) ?? [];
   });
   const listed = values.get('zabra.quorumPrincipals').map((name) => qualified(name, realm));
-  // Whoever has this server's own key can act as this server anyway.
+  // This is safe: anyone with this server's key can already impersonate it.
   if (parsePrincipal(dialing.principal)?.host === null && !listed.includes(dialing.principal)) {
     listed.push(dialing.principal);
     values.warn(
@@ -81,7 +81,7 @@ export function memberPrincipals(
   return { servicePrincipal, principals: { services: own, listed } };
 }
 
-/** Null unless members use Kerberos; then both sections must. */
+/** Null unless members use Kerberos, in which case both JAAS sections must use it. */
 function memberLogins(values: ConfigValues): MemberLogins | null {
   if (!values.get('quorum.auth.enableSasl')) return null;
   const accepting = kerberosLogin(values, 'quorum.auth.server.saslLoginContext');

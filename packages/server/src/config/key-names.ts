@@ -13,7 +13,7 @@ const SERVER_VALUE = /^\S+:\s*\d+\s*:\s*\d+/;
 const LONG_NAME = 8;
 const SHORT_NAME = 5;
 
-/** Whether a value is that of a server line, whatever its key is. */
+/** Whether the value looks like a server line, regardless of its key. */
 export function looksLikeServer(value: string): boolean {
   return SERVER_VALUE.test(value);
 }
@@ -30,7 +30,7 @@ export function meantKey(name: string, value: string): string {
   return key === null ? `only -D${property}=... sets it` : `the key is "${key}"`;
 }
 
-/** The same for a system property. */
+/** A suggestion for an unknown system property; empty if no name is similar. */
 export function meantProperty(name: string): string {
   const nearest = nearestRow(letters(name));
   if (nearest === null) return '';

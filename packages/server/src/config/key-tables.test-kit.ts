@@ -6,7 +6,7 @@
 import { ACCEPTED_KEYS, type AcceptedKey } from './accepted-keys.ts';
 import { type ConfigKey, KEYS, OWN_PREFIX } from './server-keys.ts';
 
-/** One table for each marker `<!-- table: name -->` of the document, of which this is the text. */
+/** Generates one table for each `<!-- table: name -->` marker in the text of the document. */
 export function keyTables(document: string): ReadonlyMap<string, string> {
   const rows: readonly ConfigKey<unknown>[] = Object.values(KEYS);
   const isOwn = ({ key }: ConfigKey<unknown>) => key?.startsWith(OWN_PREFIX) ?? false;
@@ -31,7 +31,7 @@ export function keyTables(document: string): ReadonlyMap<string, string> {
 }
 
 function usedLine({ key, property, rule }: ConfigKey<unknown>, document: string): string {
-  // A literal has no default to speak of.
+  // No default is shown for a yes/no key.
   const fallback = rule.code === 'y' ? '' : code(String(rule.fallback ?? ''));
   const names = `| ${code(key)} | ${propertyCell(key, property)} |`;
   const written = document.split('\n').find((line) => line.startsWith(names)) ?? '';

@@ -10,15 +10,15 @@ import { orElse } from './attempt.ts';
 import type { ConfigValues } from './config-values.ts';
 
 const SYSTEM_FILE = '/etc/krb5.conf';
-/** Bounds files that include each other. */
+/** Limits the number of files that are read through includes. */
 const FILES_MAX = 100;
 
 export interface Krb5Settings {
-  /** Absolute paths, the most significant first. */
+  /** Absolute paths, highest precedence first. */
   readonly files: readonly string[];
-  /** Nothing names a file, so the library may look where it was built to. */
+  /** No file is configured, so the library may use its compiled-in default path. */
   readonly isDefault: boolean;
-  /** In the format of `krb5.conf`, and more significant than the files; may be empty. */
+  /** Settings in `krb5.conf` format that override the files; may be empty. */
   readonly overrides: string;
   readonly defaultRealm: string | null;
 }

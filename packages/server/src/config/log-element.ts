@@ -18,7 +18,7 @@ export interface RawElement {
   text: string;
 }
 
-/** What the configuration can ask of the process. */
+/** The process environment that a logging configuration can refer to. */
 export interface LogSurroundings {
   /** A system property that was set with `-D` or in zoo.cfg. */
   readonly property: Lookup;
@@ -32,7 +32,7 @@ export interface LogSurroundings {
 
 export interface ElementScope {
   readonly lookup: Lookup;
-  /** What an undefined variable is replaced by. */
+  /** Returns the replacement for an undefined variable. */
   readonly undefinedAs: (name: string) => string;
   readonly warn: (message: string) => void;
 }
@@ -52,12 +52,12 @@ export class LogElement {
     this.#children = raw.children.map((child) => new LogElement(child, scope));
   }
 
-  /** With variables replaced. */
+  /** The element's text, with variables expanded. */
   get text(): string {
     return this.#resolve(this.raw.text).trim();
   }
 
-  /** For patterns and filters, in which white space at the end counts. */
+  /** The text of a pattern or filter, in which trailing white space is significant. */
   exactText(library: 'log4j' | 'logback'): string {
     return this.#resolve(library === 'logback' ? this.raw.text.trim() : this.raw.text);
   }
@@ -68,14 +68,14 @@ export class LogElement {
     return value === undefined ? undefined : this.#resolve(value).trim();
   }
 
-  /** The children of that name, or all of them; they count as read. */
+  /** Returns the children with this name, or all children, and marks them as read. */
   children(name?: string): LogElement[] {
     const named = this.#children.filter(({ raw }) => name === undefined || raw.name === name);
     for (const child of named) if (child.#state === 'unread') child.#state = 'read';
     return named;
   }
 
-  /** The elements of these names at any depth, in order; only they count as read. */
+  /** Returns the descendants with these names in order, and marks only those as read. */
   descendants(names: readonly string[]): LogElement[] {
     return this.#children.flatMap((child) => {
       if (!names.includes(child.raw.name)) return child.descendants(names);
@@ -84,14 +84,14 @@ export class LogElement {
     });
   }
 
-  /** Of several with the same name the last one counts. */
+  /** If several children have this name, the last one wins. */
   child(name: string): LogElement | undefined {
     const named = this.children(name);
     for (const earlier of named.slice(0, -1)) earlier.ignore('it is set again later');
     return named.at(-1);
   }
 
-  /** `instead` says what happens if the value is invalid; then the result is null. */
+  /** Returns null for an invalid value, with a warning in which `instead` names the fallback. */
   #parsed<T>(
     name: string,
     parse: (text: string) => T | undefined,
@@ -110,7 +110,7 @@ export class LogElement {
     return this.#parsed(name, flagOf, 'true or false', `using ${otherwise}`) ?? otherwise;
   }
 
-  /** A number that limits what is kept. */
+  /** Reads a count that limits log retention. */
   count(name: string): number | null | undefined {
     const parse = (text: string) => (/^\d{1,10}$/.test(text) ? Number(text) : undefined);
     return this.#parsed(name, parse, 'a whole number', 'this limit does not apply');
@@ -129,7 +129,7 @@ export class LogElement {
     return this.#parsed(name, levelNamed, 'a level', 'the default applies') ?? undefined;
   }
 
-  /** Logback has no level FATAL, and takes every word that it does not know for DEBUG. */
+  /** Logback has no FATAL level, and treats any unknown level as DEBUG. */
   logbackLevel(word: string): number {
     const level = levelNamed(word);
     if (level !== undefined && level !== Level.FATAL) return level;
@@ -147,13 +147,13 @@ export class LogElement {
     this.#scope.warn(`Logging configuration: ${this.raw.place}: ${problem}`);
   }
 
-  /** One warning for this element, and none for what is inside it. */
+  /** Warns that this element is ignored, and suppresses warnings about its children. */
   ignore(reason = 'it is not supported'): void {
     this.#state = 'closed';
     this.#scope.warn(`Logging configuration: ignoring ${this.raw.place}: ${reason}`);
   }
 
-  /** No warning for what is inside this element. */
+  /** Suppresses warnings about this element's children. */
   close(): void {
     this.#state = 'closed';
   }

@@ -44,14 +44,14 @@ function sampleName(archives: ArchivePattern): string {
   return realName(archiveNamer(archives)(0, 1) + archives.compression);
 }
 
-/** Without symbolic links, as far as the path exists. */
+/** Resolves symbolic links in the part of the path that exists. */
 export function realName(file: string): string {
   const parent = path.dirname(file);
   const real = orElse(null, () => fs.realpathSync(file));
   return real ?? (parent === file ? file : path.join(realName(parent), path.basename(file)));
 }
 
-/** For a layout or an encoder whose class is not supported. */
+/** Chooses a replacement for a layout or an encoder whose class is not supported. */
 export function substituteLayout(element: LogElement, className: string): Layout {
   const isJson = /json|logstash|\becs/i.test(className);
   const format = isJson ? "the server's JSON format" : 'the default format';

@@ -16,7 +16,7 @@ export interface LogVariables {
   readonly ZABRA_LOG4J_PROP?: string | undefined;
 }
 
-/** Files that cannot be used are named as well, so that reading them causes a warning. */
+/** The flags also include unusable files, so that reading them causes a warning. */
 export function logFlags(variables: LogVariables): string[] {
   const directory = variables.ZABRA_LOG_CONFIG_DIR ?? '';
   const find = (name: string): string | undefined => {
@@ -28,7 +28,7 @@ export function logFlags(variables: LogVariables): string[] {
   return Object.entries({
     'zookeeper.log.dir': variables.ZABRA_LOG_DIR,
     'zookeeper.log.file': variables.ZABRA_LOG_FILE,
-    // Only the scripts of the versions that had log4j pass it on.
+    // Apache's scripts set this property only in the versions that use log4j.
     'zookeeper.root.logger': log4j && variables.ZABRA_LOG4J_PROP?.replaceAll(/\s/g, ''),
     'log4j.configuration': anyLog4j && `file:${anyLog4j}`,
     'logback.configurationFile': find('logback.xml'),

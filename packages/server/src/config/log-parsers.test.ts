@@ -12,7 +12,7 @@ import { substitute } from './log-variables.ts';
 const SEEDED = { seed: 24, numRuns: 200 };
 const library = fc.constantFrom('logback', 'log4j');
 const instant = fc.integer({ min: Date.UTC(2000, 0), max: Date.UTC(2040, 0) });
-/** With summer time at midnight, by half an hour, and at odd offsets. */
+/** Includes zones with DST changes at midnight or by half an hour, and with unusual offsets. */
 const zone = fc.constantFrom(
   'UTC',
   'America/Santiago',

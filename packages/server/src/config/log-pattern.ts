@@ -15,7 +15,7 @@ import { isZone } from './time-zone.ts';
 export type Conversion =
   | { readonly kind: 'text'; readonly text: string }
   | { readonly kind: 'date'; readonly format: DateFormat }
-  /** `style` is the option, whose meaning depends on the library. */
+  /** `style` is the option in braces, whose meaning depends on the library. */
   | { readonly kind: 'name'; readonly library: Library; readonly style: string }
   | { readonly kind: 'myid'; readonly prefix: string; readonly otherwise: string }
   | { readonly kind: 'group'; readonly inner: Pattern; readonly color: string }
@@ -40,9 +40,9 @@ export type Pattern = readonly PatternPart[];
 
 export interface PatternContext {
   readonly library: Library;
-  /** log4j's EnhancedPatternLayout, which also has long words. */
+  /** log4j's EnhancedPatternLayout, which also accepts long conversion names. */
   readonly isEnhanced?: boolean;
-  /** For dates that name none. */
+  /** The time zone for dates that do not specify one. */
   readonly zone: string;
   readonly property: (name: string) => string | undefined;
   readonly warn: (problem: string) => void;
@@ -58,7 +58,7 @@ const NAMED_DATES = new Map([
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', _: '' };
 const DEPTH_MAX = 32;
 
-/** The words that need no option. There is no Java source, so no line number and no method. */
+/** Conversions without options. There is no Java source, so line and method are unavailable. */
 const SIMPLE_WORDS = new Map(
   Object.entries<Conversion>({
     'p le level': { kind: 'level' },
@@ -76,7 +76,7 @@ const SIMPLE_WORDS = new Map(
   }).flatMap(([words, conversion]) => words.split(' ').map((word) => [word, conversion] as const)),
 );
 
-/** The parameters of the terminal's color sequence, by word. */
+/** The parameters of the ANSI color sequence, by conversion name. */
 const COLORS = new Map([
   ['', ''],
   ['highlight', 'highlight'],
@@ -112,7 +112,7 @@ class PatternParser {
     this.#context = context;
   }
 
-  /** Up to the end of the text, or within a group up to its closing parenthesis. */
+  /** Parses to the end of the text or, within a group, to its closing parenthesis. */
   parts(depth: number): Pattern {
     const parts: PatternPart[] = [];
     const { library, isEnhanced, warn } = this.#context;
@@ -178,7 +178,7 @@ class PatternParser {
       return { kind: 'name', library, style: isKnown ? option : '' };
     }
     if (/^(?:X|mdc)$/.test(word)) {
-      // The id of the server is all that ZooKeeper puts into the diagnostic context.
+      // ZooKeeper puts only the server ID into the mapped diagnostic context (MDC).
       const [key = '', otherwise = ''] = option.split(':-');
       if (key !== '' && key !== 'myid') return { kind: 'text', text: otherwise };
       return { kind: 'myid', prefix: key === '' ? 'myid=' : '', otherwise };
@@ -211,7 +211,7 @@ class PatternParser {
         to: replacement,
       };
     } catch {
-      // The expression may be there to hide something.
+      // Do not print the original text, because the expression may be meant to redact it.
       this.#context.warn(`the expression "${from}" is not supported, so %replace prints "?"`);
       return { kind: 'text', text: '?' };
     }

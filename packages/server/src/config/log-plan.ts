@@ -22,7 +22,7 @@ export type Verdict = 'accept' | 'neutral' | 'deny';
 
 /** An event matches if its level is in the range and its message contains the text. */
 export interface FilterPlan {
-  /** Thresholds give way to `zabra.logLevel`; other filters do not. */
+  /** `zabra.logLevel` overrides thresholds, but not other filters. */
   readonly isThreshold: boolean;
   readonly levelMin: number;
   readonly levelMax: number;
@@ -43,7 +43,7 @@ export interface WindowRolling {
   readonly archives: ArchivePattern;
   readonly size: SizeLimit;
   readonly indexMin: number;
-  /** Below `indexMin`, no archive is kept. */
+  /** If this is less than `indexMin`, no archive is kept. */
   readonly indexMax: number;
   /** Log4j rolls after the line that fills the file, logback before the next line. */
   readonly rollsAfterWrite: boolean;
@@ -64,12 +64,12 @@ export interface TimeRolling {
 export interface LogFilePlan {
   /** Absolute. Null if the active file is named by the pattern of the archives. */
   readonly path: string | null;
-  /** False empties the file at startup. */
+  /** If false, the file is truncated at startup. */
   readonly appends: boolean;
   readonly rolling: WindowRolling | TimeRolling | null;
 }
 
-/** `default` is ZooKeeper's usual line. */
+/** `default` is ZooKeeper's standard line format. */
 export type Layout = Pattern | 'json' | 'default';
 
 export type Destination = 'stdout' | 'stderr' | LogFilePlan;
@@ -81,7 +81,7 @@ export interface OutputAppender {
   readonly destination: Destination;
 }
 
-/** An asynchronous appender, or without targets one that discards everything. */
+/** An asynchronous appender. If it has no targets, it discards all events. */
 export interface ForwardingAppender {
   readonly filters: readonly FilterPlan[];
   readonly targets: readonly AppenderPlan[];
@@ -93,7 +93,7 @@ export interface LoggerPlan {
   /** Null inherits the level; a root logger without one passes everything. */
   readonly level: number | null;
   readonly isAdditive: boolean;
-  /** Null stands for an appender that is named but cannot be used. */
+  /** Null represents an appender that is referenced but cannot be used. */
   readonly appenders: readonly (AppenderPlan | null)[];
 }
 
@@ -106,7 +106,7 @@ export interface LogPlan {
   readonly forcedLevel: number | null;
   /** Audit files without which the server does not start. */
   readonly requiredFiles: readonly string[];
-  /** What was ignored or replaced in the configuration. */
+  /** Warnings about settings that were ignored or replaced. */
   readonly warnings: readonly string[];
 }
 

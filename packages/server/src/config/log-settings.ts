@@ -36,7 +36,7 @@ export function logSettings(values: ConfigValues): LogPlan {
   return { ...plan, forcedLevel, requiredFiles, warnings };
 }
 
-/** The first file that has an appender; else the first that can be read, for its levels. */
+/** Uses the first file that has an appender, or else the levels of the first readable file. */
 function readPlan(values: ConfigValues, warnings: string[]): LogPlan {
   const plans: LogPlan[] = [];
   for (const key of ['log4j.configurationFile', 'log4j2.configurationFile']) {

@@ -5,7 +5,7 @@
 
 export type Lookup = (name: string) => string | undefined;
 
-/** A few lines that refer to each other can expand without practical end. */
+/** A few variables that refer to each other can expand exponentially. */
 const EXPANSIONS_MAX = 1000;
 const CHARACTERS_MAX = 1 << 20;
 
@@ -41,7 +41,7 @@ export function substitute(
   return expand(text, []);
 }
 
-/** `end` is the closing brace; `nameEnd` is the `:-`, or the same if there is no default. */
+/** `end` is the index of the closing brace; `nameEnd` is that of `:-`, or `end` if absent. */
 function boundsOf(text: string, start: number): { nameEnd: number; end: number } {
   let depth = 0;
   let nameEnd = -1;

@@ -49,7 +49,7 @@ export function log4jAppender(
   return { filters, layout: layoutOf(element, zone), destination };
 }
 
-/** Without the package of log4j's own classes. */
+/** The class name, without the prefix `org.apache.log4j.`. */
 function classOf(element: LogElement): string {
   return element.text.replace(/^org\.apache\.log4j\./, '');
 }

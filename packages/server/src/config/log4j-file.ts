@@ -44,7 +44,7 @@ class Log4jFile {
   readonly #warnings = new Set<string>();
   readonly #appenders = new Map<string, AppenderPlan | null>();
   readonly #files = new LogFiles();
-  /** Appenders whose path version 0.2.0 also saw; see `#requiredFiles`. */
+  /** Appenders whose path Zabra 0.2.0 also resolved; see `#requiredFiles`. */
   readonly #plainAppenders = new Set<AppenderPlan | null>();
   #builtInCount = 0;
   readonly #scope: ElementScope = {
@@ -58,7 +58,7 @@ class Log4jFile {
     this.#surroundings = surroundings;
     this.#entries = new Map(
       readProperties(readPropertiesText(file)).map(({ key, untrimmed }) => {
-        // A variable may end a pattern with a line break; blanks at its end are a typing error.
+        // Trim a variable's stray trailing blanks, but keep a newline, which may end a pattern.
         return [
           key,
           VERBATIM_KEY.test(key) ? untrimmed : untrimmed.replace(/(?<![ \t])[ \t]+$/, ''),
@@ -136,7 +136,7 @@ class Log4jFile {
     return { level, isAdditive: true, appenders: appenders.map((name) => this.#appender(name)) };
   }
 
-  /** Where an appender stands in place of the level, its threshold decides, else INFO. */
+  /** If an appender takes the place of the level, its threshold applies, or else INFO. */
   #root(element: LogElement): LoggerPlan {
     const root = this.#logger(element);
     const hasThresholds = root.appenders.every((appender) => appender?.filters[0]?.isThreshold);
@@ -193,8 +193,8 @@ class Log4jFile {
   }
 
   /**
-   * Version 0.2.0 refused to start without the audit logger's own files. It knew neither the
-   * spelling `file` nor Java's built-in properties, and such a path must not prevent a start now.
+   * The audit log files that are required at startup. For compatibility, they are only those that
+   * Zabra 0.2.0 required. It supported neither the spelling `file` nor Java's built-in properties.
    */
   #requiredFiles(audit: LoggerPlan | undefined): string[] {
     return (audit?.appenders ?? []).flatMap((appender) => {

@@ -42,7 +42,7 @@ export class LogbackAppenders {
     element.close();
   }
 
-  /** Null stands for an appender that cannot be used. */
+  /** The appenders that the element refers to, with null for each unusable one. */
   referredToBy(element: LogElement): (AppenderPlan | null)[] {
     return element.children('appender-ref').map((reference) => {
       const name = reference.attribute('ref') ?? '';
@@ -51,7 +51,7 @@ export class LogbackAppenders {
       else if (!this.#built.has(name)) {
         declared.reopen();
         this.#readProperties(declared);
-        // An appender that refers to itself finds this.
+        // This placeholder stops the recursion if the appender refers to itself.
         this.#built.set(name, null);
         this.#built.set(name, this.#build(declared));
       }

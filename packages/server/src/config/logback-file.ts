@@ -150,7 +150,7 @@ class LogbackFile {
     variables.set(required(element, 'name'), value);
   }
 
-  /** They are not local to the element that contains them. */
+  /** Properties are global, even if they are declared inside another element. */
   #readNestedProperties(parent: LogElement): void {
     for (const element of parent.descendants(PROPERTY_NAMES)) {
       try {
@@ -205,8 +205,8 @@ class LogbackFile {
   }
 
   /**
-   * Version 0.2.0 refused to start without the audit logger's own files. It read only this file and
-   * let system properties win, so a path that it did not see must not prevent a start now.
+   * The audit log files that are required at startup. For compatibility, they are only those that
+   * Zabra 0.2.0 required. It read no included files, and gave precedence to system properties.
    */
   #requiredFiles(top: LogElement, auditLogger: string): string[] {
     if (top.children('root').length === 0) return [];

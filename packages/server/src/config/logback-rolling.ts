@@ -91,7 +91,7 @@ function windowRolling(
 
 function timeRolling(policy: LogElement, archives: ArchivePattern, classOf: ClassOf): TimeRolling {
   let sized = classOf(policy) === 'SizeAndTimeBasedRollingPolicy' ? policy : undefined;
-  // The older way to roll by both.
+  // The older syntax for rolling by both size and time.
   const nested = sized ?? policy.child('timebasedfilenamingandtriggeringpolicy');
   if (sized === undefined && nested !== undefined) {
     if (classOf(nested).startsWith('SizeAndTimeBased')) sized = nested;

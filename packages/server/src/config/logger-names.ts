@@ -44,7 +44,7 @@ export function auditLoggerOf(loggers: ReadonlyMap<string, LoggerPlan>): string 
   return withAppenders ?? named[0] ?? AUDIT_LOGGER;
 }
 
-/** The logger itself, then the ones above it up to the root. */
+/** The logger's name, followed by its ancestors up to the root. */
 export function lineageOf(name: string): string[] {
   const parts = name.split('.');
   return [...parts.map((_, up) => parts.slice(0, parts.length - up).join('.')), ROOT_LOGGER];

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 
 const NOBODY = 65_534;
 
-/** Runs the body as somebody who is not root and owns the files below `root`, if that is given. */
+/** Runs `body` as a non-root user, who owns the files below `root` unless that is empty. */
 export function asOrdinaryUser<T>(root: string, body: () => T): T {
   const { geteuid, seteuid } = process;
   if (seteuid === undefined || geteuid?.() !== 0) return body();

@@ -23,9 +23,9 @@ const FAILS = Symbol('fails');
 interface Row {
   readonly rule: string;
   readonly of: Rule<unknown>;
-  /** Text to value, or FAILS. */
+  /** Pairs of input text and expected value, or FAILS. */
   readonly cases: readonly (readonly [string, unknown])[];
-  /** Texts that cost a warning. */
+  /** Inputs that cause a warning. */
   readonly warns?: readonly string[];
 }
 

@@ -35,8 +35,8 @@ const INT_MIN = -0x80000000;
 const INT_MAX = 0x7fffffff;
 
 /**
- * Keys that 0.1.0 ignored. A file with a bad value for one of them started then, so it still does,
- * with a warning and this value.
+ * Keys that Zabra 0.1.0 ignored. For compatibility, an invalid value does not prevent startup: the
+ * server logs a warning and uses the value given here.
  */
 const ONCE_IGNORED: ReadonlyMap<string, readonly [value: string, effect: string]> = new Map([
   ['metricsProvider.httpPort', ['-1', 'the metrics port stays closed']],
@@ -126,7 +126,7 @@ export function warnedRatio(fallback: number, max: number): Rule<number> {
   });
 }
 
-/** A yes/no value that only `word` changes from its default. True means yes. */
+/** A yes/no value, true for yes. Any text other than `word` means the opposite of `word`. */
 export function literal(word: 'yes' | 'no'): Rule<boolean> {
   const other = word === 'yes' ? 'no' : 'yes';
   const read = (text: string, name: string, warn: (message: string) => void) => {
@@ -145,14 +145,14 @@ export function anyText(fallback = ''): Rule<string> {
 /** The name of a file or directory. */
 export const anyPath: Rule<string> = anyText();
 
-/** The words between commas. */
+/** A comma-separated list. */
 export const anyList: Rule<readonly string[]> = {
   code: '-',
   fallback: [],
   read: (text) => text.split(',').flatMap((word) => word.trim() || []),
 };
 
-/** One of the words, in any case. */
+/** One of the given words, case-insensitive. */
 export function oneOf<const W extends string>(words: readonly W[], fallback: W): Rule<W> {
   return strict('!', fallback, `one of ${words.join(', ')}`, (text) => {
     return words.find((word) => word.toLowerCase() === text.toLowerCase());
@@ -186,7 +186,7 @@ export function hours(fallback: number): Rule<number> {
   });
 }
 
-/** A number of bytes: digits and perhaps k, m or g, as the JVM's `-Xmx` takes it. */
+/** A number of bytes with an optional suffix k, m or g, as in the JVM's `-Xmx`. */
 export function byteSize(fallback: number, min = 0): Rule<number> {
   const expected = `bytes, like 512m or 2g${min > 0 ? `, at least ${min}` : ''}`;
   return strict('!', fallback, expected, (text) => {

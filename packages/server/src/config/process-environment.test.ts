@@ -8,7 +8,7 @@ import { processSurroundings } from './process-environment.ts';
 const GOLDEN = new URL('../../../../test/golden/operations/4lw/', import.meta.url);
 const MIB = 1024 * 1024;
 
-/** Behind the heading and the version, which the word itself says. */
+/** The names in a recorded `envi` reply, after the heading and version that the command adds. */
 function namesIn(file: string): string[] {
   const lines = fs.readFileSync(new URL(file, GOLDEN), 'utf8').trimEnd().split('\n');
   return lines.slice(2).map((line) => line.slice(0, line.indexOf('=')));

@@ -48,7 +48,7 @@ function environment(memoryBytes: number): ReturnType<PeerConfig['environment']>
     ['user.name', userName()],
     ['user.home', orElse(NONE, () => os.homedir())],
     ['user.dir', orElse(NONE, () => process.cwd())],
-    // The first are the names of ZooKeeper 3.9, the others those of 3.10.
+    // ZooKeeper 3.9 uses `os.memory.*`, and 3.10 uses `jvm.memory.*`.
     ...memory.map(([name, value]) => [`os.memory.${name}`, value] as const),
     ...memory.map(([name, value]) => [`jvm.memory.${name}`, value] as const),
   ];

@@ -65,7 +65,7 @@ describe('parseProperties', () => {
   it('reads back each value that is written as a line', () => {
     fc.assert(
       fc.property(anyText, (text) => {
-        // As ZooKeeper trims what it reads.
+        // ZooKeeper trims the values that it reads.
         const value = text.replace(/^[\0- ]+/, '').replace(/[\0- ]+$/, '');
         assert.deepEqual([...parseProperties(propertyLine('a', value))], [['a', value]]);
       }),

@@ -40,7 +40,7 @@ export interface Property {
 }
 
 interface Untrimmed {
-  /** The value with the white space at its end, as Java's `Properties` has it. */
+  /** The value including trailing white space, as Java's `Properties` returns it. */
   readonly untrimmed: string;
 }
 
@@ -116,7 +116,7 @@ interface LogicalLine {
   readonly line: number;
 }
 
-/** Lines without comments and blank lines, continued ones joined, blanks in front removed. */
+/** Drops comments and blank lines, joins continuation lines, and strips leading blanks. */
 function logicalLines(text: string): LogicalLine[] {
   const lines: LogicalLine[] = [];
   let pending: LogicalLine | null = null;

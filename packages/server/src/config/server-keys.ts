@@ -39,7 +39,7 @@ export interface ConfigKey<T> {
 export const OWN_PREFIX = 'zabra.';
 const MIB = 1024 * 1024;
 
-/** Spelling that a message about the key uses. */
+/** The key's name as shown in messages. */
 export function spelling(of: ConfigKey<unknown>): string {
   return of.key ?? of.property ?? '';
 }
@@ -260,7 +260,7 @@ export type KeyName = keyof typeof ROWS;
 
 export type KeyValue<N extends KeyName> = ReturnType<(typeof ROWS)[N]>['rule']['fallback'];
 
-/** By the key, or by the property where there is no key. */
+/** All settings, by zoo.cfg key or, if there is none, by property name. */
 export const KEYS = Object.fromEntries(
   Object.entries<Row<unknown>>(ROWS).map(([name, row]) => [name, row(name)]),
 ) as { readonly [N in KeyName]: ConfigKey<KeyValue<N>> };

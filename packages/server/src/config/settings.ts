@@ -17,19 +17,19 @@ export interface EdgeSettings {
   readonly datadirAutocreate: boolean;
   /** Decimal, or empty for a server without `myid`. */
   readonly myid: string;
-  /** Path of the zoo.cfg that changes of the ensemble are written to; null when there are none. */
+  /** Path of zoo.cfg if reconfigurations are written to it, else null. */
   readonly configFile: string | null;
   /** The first reconfiguration will remove the server list from zoo.cfg. */
   readonly backsUpConfig: boolean;
-  /** 0 is the default of the system. */
+  /** 0 uses the system default. */
   readonly clientBacklog: number;
   readonly clientKeepAlive: boolean;
   readonly linkKeepAlive: boolean;
   readonly sharedReads: boolean;
   readonly writesDirectly: boolean;
-  /** Null when no port for clients takes TLS. */
+  /** Null if no client port accepts TLS. */
   readonly tls: TlsSettings | null;
-  /** Null when the ports between servers do not take TLS. */
+  /** Null if the quorum and election ports do not accept TLS. */
   readonly quorumTls: QuorumTlsSettings | null;
   /** Null if Kerberos is not used. */
   readonly kerberos: KerberosLogins | null;

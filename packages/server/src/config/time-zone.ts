@@ -9,7 +9,7 @@ export const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
 
-/** Milliseconds that the local time is ahead of UTC at an instant. */
+/** Returns the offset of local time from UTC at an instant, in milliseconds. */
 export type ZoneOffset = (ms: number) => number;
 
 const FIXED = /^(?:GMT|UTC|UT)?([+-])([01]?\d)(?::?([0-5]\d))?$/;

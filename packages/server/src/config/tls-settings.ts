@@ -34,7 +34,7 @@ export interface StorePassword {
   readonly file: string;
 }
 
-/** Whose certificates a server accepts. */
+/** The settings for validating peer certificates. */
 export interface TlsTrust {
   /** Prefix of the configuration keys, for messages. */
   readonly prefix: string;
@@ -45,7 +45,7 @@ export interface TlsTrust {
   readonly revocation: 'unchecked' | 'lists' | 'services';
 }
 
-/** What a server presents, and whom it trusts. */
+/** A server's own key and certificate, together with its trust settings. */
 export interface TlsIdentity extends TlsTrust {
   /** The private key and its certificate chain: PEM, JKS or PKCS12, recognized by content. */
   readonly keyFile: string;
@@ -61,7 +61,7 @@ export interface TlsSettings extends TlsIdentity {
   /** The certificate of a client must name the address that it comes from. */
   readonly checksClientAddress: boolean;
   readonly reloadsFiles: boolean;
-  /** The plain client port takes TLS as well. */
+  /** The plain client port also accepts TLS. */
   readonly isClientPortUnified: boolean;
   /** Maximum concurrent handshakes. */
   readonly handshakesMax: number;
@@ -85,15 +85,15 @@ export interface QuorumTlsSettings extends TlsIdentity {
 }
 
 const VERSIONS: readonly TlsVersion[] = ['TLSv1.2', 'TLSv1.3'];
-/** Names of `ssl.protocol` that leave the choice of the version open. */
+/** Values of `ssl.protocol` that do not select a specific TLS version. */
 const ANY_VERSION: ReadonlySet<string> = new Set(['', 'TLS', 'DEFAULT']);
 /** A handshake takes a millisecond of CPU time and some tens of kilobytes. */
 const HANDSHAKES_MAX = 2000;
-/** In the JDK's lists, but not in OpenSSL's: a signal, and suites with static ECDH keys. */
+/** Suites that the JDK lists but OpenSSL does not: a signaling value (SCSV), and static ECDH. */
 const JAVA_ONLY_SUITE = /^TLS_(?:EMPTY_RENEGOTIATION_INFO_SCSV$|ECDH_)/i;
 const UNREAD_STORE = /\.bcfks\.?$/i;
 
-/** Null when no port for clients takes TLS. */
+/** Null if no client port accepts TLS. */
 export function tlsSettings(values: ConfigValues, hasSecurePort: boolean): TlsSettings | null {
   const isClientPortUnified = values.get('client.portUnification');
   if (!hasSecurePort && !isClientPortUnified) return null;
@@ -115,7 +115,7 @@ export function tlsSettings(values: ConfigValues, hasSecurePort: boolean): TlsSe
   };
 }
 
-/** Null when the ports between servers do not take TLS. */
+/** Null if the quorum and election ports do not accept TLS. */
 export function quorumTlsSettings(values: ConfigValues): QuorumTlsSettings | null {
   const dialsTls = values.get('sslQuorum');
   const takesPlain = values.get('portUnification');
@@ -182,7 +182,7 @@ export function tlsIdentity(values: ConfigValues, prefix: TlsPrefix): TlsIdentit
   };
 }
 
-/** Settings of the JVM on which an operator may rely for TLS. */
+/** Warns about ignored JVM settings on which an operator may rely for TLS. */
 function warnOfJavaSettings(values: ConfigValues, prefix: TlsPrefix): void {
   const checksRevocation = revocationOf(values, prefix) !== 'unchecked';
   const direct = 'CRLs and OCSP responses are fetched without a proxy';
@@ -202,7 +202,7 @@ function warnOfJavaSettings(values: ConfigValues, prefix: TlsPrefix): void {
   }
 }
 
-/** 3.10 has these for one direction. Ignoring one would trust or present other certificates. */
+/** Refuses 3.10's per-direction stores, because ignoring one would use the wrong certificates. */
 function refuseDirectionalStores(values: ConfigValues, prefix: TlsPrefix): void {
   const stores = ['server.trustStore', ...(prefix === 'ssl.' ? [] : ['client.keyStore'])];
   for (const store of stores) {
@@ -213,7 +213,7 @@ function refuseDirectionalStores(values: ConfigValues, prefix: TlsPrefix): void 
   }
 }
 
-/** The truststore that `x509` identities in ACLs rest on; null if none is configured. */
+/** The truststore that validates `x509` identities for ACLs; null if none is configured. */
 export function clientTrust(values: ConfigValues): TlsTrust | null {
   const file = values.get('ssl.trustStore.location');
   if (file === '') return null;
@@ -228,7 +228,7 @@ export function clientTrust(values: ConfigValues): TlsTrust | null {
 
 export function revocationOf(values: ConfigValues, prefix: TlsPrefix): TlsIdentity['revocation'] {
   if (values.get(`${prefix}ocsp`)) return 'services';
-  // Since 3.10, Java's own switch is the default.
+  // Since ZooKeeper 3.10, this Java property supplies the default.
   const byDefault = values.property('com.sun.net.ssl.checkRevocation')?.toLowerCase() === 'true';
   const usesCrls = values.has(`${prefix}crl`) ? values.get(`${prefix}crl`) : byDefault;
   return usesCrls ? 'lists' : 'unchecked';

@@ -92,7 +92,7 @@ describe('loadSettings, bad values', () => {
 });
 
 describe('loadSettings, cross checks in order', () => {
-  /** Each row repairs what the row before it was refused for, and breaks no earlier rule. */
+  /** Each row fixes the previous row's error, without failing an earlier check. */
   const ladder: readonly (readonly [repaired: (lines: string[]) => string[], says: RegExp])[] = [
     [(lines) => lines, /quorum.auth.learnerRequireSasl/],
     [(lines) => lines.filter((line) => !line.startsWith('quorum.auth')), /dataDir is not set/],

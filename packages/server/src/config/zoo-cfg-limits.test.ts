@@ -59,7 +59,7 @@ describe('loadSettings, limits', () => {
         dropDecrease: 0.125,
         decreaseRatio: 0.5,
         isWeighted: true,
-        // As the reference raises it.
+        // Raised to `localWeight`, as in Apache's server.
         newWeight: 21,
         localWeight: 21,
         renewWeight: 23,

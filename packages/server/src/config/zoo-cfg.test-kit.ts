@@ -10,7 +10,7 @@ import type { FlagVariables } from './jvm-flags.ts';
 import type { ServerSettings } from './settings.ts';
 import { loadSettings } from './zoo-cfg.ts';
 
-/** The data directory of the present test, where zoo.cfg is as well. */
+/** The current test's data directory, which also contains zoo.cfg. */
 let root = '';
 
 /** Gives each test of a file a directory of its own. */
@@ -31,7 +31,7 @@ export interface Given {
   readonly myid?: string;
   readonly flags?: readonly string[];
   readonly environment?: FlagVariables;
-  /** Other files, by name beside zoo.cfg. */
+  /** Other files to write next to zoo.cfg, by name. */
   readonly files?: Readonly<Record<string, string>>;
 }
 

@@ -165,7 +165,7 @@ function evaluate(
   return { verdict: 'unknown', reason: '' };
 }
 
-/** Null when the server can read the value. */
+/** Returns null if the value parses. */
 function readable(row: ConfigKey<unknown>, values: ConfigValues): Evaluation | null {
   const found = tried(() => values.read(row));
   return found instanceof ConfigError ? { verdict: 'bad', reason: found.message } : null;

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { KEYS } from '../../config/server-keys.ts';
 import { codesOf, Patient, sentenceOf } from './doctor.test-kit.ts';
 
-/** Without a client port the doctor opens and asks no port. */
+/** Without a client port, the doctor neither binds nor queries any port. */
 const HTTPS = ['admin.serverPort=8080', 'admin.forceHttps=true'];
 const NAMES_A_PORT = /^(?:clientPort|secureClientPort|zabra\.healthPort)$/;
 

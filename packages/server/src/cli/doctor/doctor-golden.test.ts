@@ -25,7 +25,7 @@ interface Expected {
   };
 }
 
-/** What there is to find in each set, with a configuration that suits it. */
+/** The expected findings for each data set, given a matching configuration. */
 const FOUND: Readonly<Record<string, readonly FindingCode[]>> = {
   'derived-crc-mismatch': ['HISTORY-REFUSED'],
   'derived-empty-last-log': [],
@@ -103,7 +103,7 @@ function compare(
   const { recovered, 'recoveredByBuildOf3.9.5': newer } = expectedOf(set);
   const starts = newer?.starts ?? recovered.starts;
   if (!starts) {
-    // Without snapshots the rest is looked at all the same.
+    // If only the snapshots are missing, the doctor still examines the logs.
     if (set !== 'derived-no-snapshot') assert.equal(found, null);
     return;
   }

@@ -69,7 +69,7 @@ describe('the doctor on synthetic histories', () => {
     await writeHistory(patient.versionDir, history, { isEnsemble: true, acceptedEpoch: 3 });
     patient.configure(...MEMBER);
     patient.write('data/myid', '1\n');
-    // Whether ports below 1024 can be had depends on who asks.
+    // Whether ports below 1024 can be bound depends on the user.
     const codes = codesOf(await patient.examine()).filter((code) => code !== 'PORT-REFUSED');
     assert.deepEqual(codes, ['CONFIG-WARNING']);
     fs.writeFileSync(path.join(patient.versionDir, 'acceptedEpoch'), '4');

@@ -22,7 +22,7 @@ beforeEach(() => {
 });
 afterEach(() => patient.dispose());
 
-/** A server of the plainest kind: it says these words to everybody. */
+/** Runs a minimal server that sends `says` on every connection. */
 async function withListener(says: string, use: (port: number) => Promise<void>): Promise<void> {
   const server = net.createServer((socket) => void socket.resume().end(says));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

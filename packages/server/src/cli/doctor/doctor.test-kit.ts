@@ -16,7 +16,7 @@ export class Patient {
   readonly dataDir = path.join(this.root, 'data');
   readonly versionDir = path.join(this.dataDir, 'version-2');
 
-  /** With the files of a golden data set; null: without any data directory. */
+  /** Copies the files of a golden data set. If `set` is null, creates no data directory. */
   constructor(set: string | null) {
     if (set !== null) fs.cpSync(path.join(GOLDEN, set), this.dataDir, { recursive: true });
   }
@@ -25,7 +25,7 @@ export class Patient {
     return fs.existsSync(path.join(this.dataDir, 'datalog'));
   }
 
-  /** Writes zoo.cfg: where the data is, and these lines. */
+  /** Writes a zoo.cfg with the data directories and the given lines. */
   configure(...lines: readonly string[]): void {
     const own = [`dataDir=${this.dataDir}`];
     if (this.hasLogDirectory) own.push(`dataLogDir=${path.join(this.dataDir, 'datalog')}`);
@@ -45,7 +45,7 @@ export class Patient {
     });
   }
 
-  /** Of all files with their names, sizes, contents and times of change. */
+  /** A hash of the names, sizes, contents and modification times of all files. */
   fingerprint(): string {
     const hash = createHash('sha256');
     const names = fs.readdirSync(this.root, { recursive: true }).map(String).sort();
@@ -67,7 +67,7 @@ export function codesOf(report: Report): FindingCode[] {
   return [...new Set(report.findings.list.map(({ code }) => code))].sort();
 }
 
-/** Of the first finding of that code; empty when there is none. */
+/** The message of the first finding with this code; empty if there is none. */
 export function sentenceOf(report: Report, code: FindingCode): string {
   return report.findings.list.find((finding) => finding.code === code)?.sentence ?? '';
 }

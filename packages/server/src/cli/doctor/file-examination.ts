@@ -55,7 +55,7 @@ export class FileExamination {
     this.#examineSideFiles(ownSinceZxid !== ZXID_MAX && !isLive);
   }
 
-  /** Notes a change of epoch in the replayed log that neither a link nor a digest has checked. */
+  /** Reports a replayed epoch change that no log header link or digest has checked for gaps. */
   noteUnchecked({ state, storage, baseZxid }: OfflineStore): void {
     const { agreed, isMismatching } = state.agreement;
     if (isMismatching) return;
@@ -95,7 +95,7 @@ export class FileExamination {
     this.#findings.add('FILE-DAMAGED', `"${name}": ${fault}. ${repair}`);
   }
 
-  /** `next`: the file that must follow without a gap, if one must. */
+  /** `next`, if given, is the file that must follow this one without a gap. */
   #logFault(file: NamedFile, isOwn: boolean, next: NamedFile | undefined): string | null {
     const { recordBytesMax } = this.#options;
     const check = new LogFileCheck({ isOwn, untilZxid: Infinity, recordBytesMax });

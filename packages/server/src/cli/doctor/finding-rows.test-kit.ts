@@ -22,12 +22,12 @@ export interface Row {
   readonly lines: readonly string[];
   readonly options?: Partial<DoctorOptions>;
   readonly spoil?: (patient: Patient) => void;
-  /** Those that must be there; others may be. */
+  /** The findings that must be reported; others are allowed. */
   readonly found: readonly FindingCode[];
   readonly not?: readonly FindingCode[];
-  /** The last zxid that is found nevertheless. */
+  /** The last zxid that must be recovered despite the fault. */
   readonly history?: string;
-  /** What their sentences say. */
+  /** A pattern that the findings' messages must match. */
   readonly says: RegExp;
 }
 

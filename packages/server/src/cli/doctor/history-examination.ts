@@ -51,7 +51,7 @@ const EPOCH_HIGH = Math.floor((EPOCH_MAX / 4) * 3);
 /** The file names that servers generate. */
 const PROPER_NAME = /^(?:log\.[0-9a-f]+|snapshot\.[0-9a-f]+(?:\.gz|\.snappy)?)$/;
 
-/** `isLive`: a server may be writing there. */
+/** `isLive`: a server may be writing to the directories. */
 export async function examineHistory(
   directories: DataDirectories,
   storeOptions: StoreOptions,
@@ -95,7 +95,7 @@ export async function examineHistory(
     });
   }
   const { store } = outcome;
-  // The trial has changed its own view of the files.
+  // Use a fresh disk, because the dry run has modified its view of the files.
   const untouched = new DryRunDisk(directories, false, watch);
   const files = new FileExamination(untouched.reader, storage, findings);
   files.run(store.storage.ownSinceZxid, isLive);

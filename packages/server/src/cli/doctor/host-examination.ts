@@ -51,7 +51,7 @@ export const OWN_ACCESS = {
   },
 };
 
-/** Whether one directory is missing although the history in the other continues in it. */
+/** Whether the other data directory has files that depend on the `missing` one. */
 function hasOtherHalf({ snap, log }: DataDirectories, missing: string): boolean {
   if (snap === log) return false;
   const other = missing === log ? snap : log;

@@ -50,7 +50,7 @@ export function readJvmProperties(
     ZABRA_LOG_FILE: variables.get('ZOO_LOG_FILE') || 'zookeeper-server.log',
     ZABRA_LOG4J_PROP: variables.get('ZOO_LOG4J_PROP'),
   });
-  // Without a logging configuration they mean nothing, and would only be listed as unknown.
+  // Without a logging configuration, the logging flags would only be reported as unknown.
   const isUsed = [...logging, ...flags].some((flag) => /^-Dlog(?:back|4j)\./.test(flag));
   return propertiesOf([...(isUsed ? logging : []), ...flags]);
 }

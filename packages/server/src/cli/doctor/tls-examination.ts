@@ -44,7 +44,7 @@ export async function examineTls(settings: ServerSettings, findings: Findings): 
   findings.add('TLS-TRUST', `${files} ${refusal}`);
 }
 
-/** The AdminServer's port stays closed without them. They may be those of the quorum ports. */
+/** Checks the TLS files that the AdminServer needs. It may share them with the quorum ports. */
 function examineAdminFiles({ edge }: ServerSettings, findings: Findings): void {
   const tls = edge.admin?.tls ?? null;
   if (tls === null) return;
@@ -105,7 +105,7 @@ function examineOwnName(pem: string, { peer, edge }: ServerSettings, findings: F
   const namesAddresses = certificate.subjectAltName?.includes('IP Address:') === true;
   for (const { host } of own.addresses) {
     if (isNamed(certificate, host)) return;
-    // Only the other members' resolvers know which address a name has for them.
+    // The other members may resolve this name to a different address, so it cannot be checked.
     if (namesAddresses && isIP(canonicalHost(host)) === 0) return;
   }
   const hosts = own.addresses.map(({ host }) => `"${host}"`).join(' or ');

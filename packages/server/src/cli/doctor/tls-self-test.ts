@@ -52,7 +52,7 @@ function handshake(
   });
 }
 
-/** The same for the revocation check, if there is one. It contacts the CA's servers. */
+/** Why the revocation check, if enabled, fails; or null. Contacts the CA's servers. */
 export async function revocationTest(
   { cert, ca }: SecureContextOptions,
   { revocation }: TlsTrust,

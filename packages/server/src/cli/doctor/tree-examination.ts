@@ -32,7 +32,7 @@ const TTL_ZEROS = 0x00ffff00;
 
 type Census = ReturnType<typeof takeCensus>;
 
-/** Lists of children that cannot make a reply of `replyBytes` are not measured. */
+/** Collects tree statistics. Skips child lists with too few names to reach `replyBytes`. */
 function takeCensus({ database }: ReplicatedState, replyBytes: number) {
   const { nodes } = database.tree;
   const census = {
@@ -46,7 +46,7 @@ function takeCensus({ database }: ReplicatedState, replyBytes: number) {
   const compare = (found: { path: string; bytes: number }, ref: number, bytes: number): void => {
     if (bytes > found.bytes) Object.assign(found, { path: nodes.path(ref), bytes });
   };
-  // Without extended types a server may have the id 255, and sessions that look like it.
+  // Without extended types a server may have ID 255, and its session IDs then look like TTLs.
   const isTtl = (hi: number, lo: number): boolean =>
     (hi & TTL_ZEROS) === 0 && !database.sessions.has(hi, lo);
   const childrenMin = replyBytes / (NAME_BYTES_MAX + NAME_OVERHEAD_BYTES);
@@ -87,7 +87,7 @@ export function examineTree(state: ReplicatedState, config: PeerConfig, findings
     ttls: census.ttls,
     sessions: sessions.size,
     aclSchemes: examineAcls(state, config, findings),
-    // What the packed tree takes in memory, measured.
+    // The measured memory use of the packed tree.
     treeBytes: tree.bytes,
   };
 }
@@ -128,7 +128,7 @@ function examineOwners(state: ReplicatedState, findings: Findings): void {
   if (count > 0) findings.add('EPHEMERALS-WITHOUT-SESSION', counted(count, 'znode'));
 }
 
-/** All schemes that ACLs name. */
+/** Checks the ACLs, and returns all schemes that they use. */
 function examineAcls(
   state: ReplicatedState,
   config: PeerConfig,

@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 afterEach(() => fs.rmSync(root, { recursive: true }));
 
-/** A base port whose whole plan is free. */
+/** Finds a base port for which all derived ports are free. */
 async function freeBasePort(): Promise<number> {
   for (;;) {
     const basePort = 20_000 + Math.floor(Math.random() * 10_000);

@@ -33,11 +33,11 @@ export async function runEnsemble(options: EnsembleOptions): Promise<void> {
   if (taken !== null) fail(taken, EXIT_FAILED);
   inData(plan, () => makeDirectory(plan.dataDirectory));
   const place = { log: plan.dataDirectory, snap: plan.dataDirectory };
-  // Held until the process ends, however it does.
+  // The lock is held until the process exits or is killed.
   await lockData(place, { log: say, onLost: say }).catch(({ message }: Error) => {
     fail(`${message}; choose another --data`);
   });
-  // This would overwrite the configuration of any ensemble that is running there.
+  // This needs the lock, or it could overwrite the configuration of a running ensemble.
   const refusal = inData(plan, () => prepare(plan));
   if (refusal !== null) fail(refusal);
   run(plan);

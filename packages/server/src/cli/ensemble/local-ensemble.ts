@@ -113,13 +113,13 @@ export class LocalEnsemble {
     else this.#screen.write(`${event}\n`);
   }
 
-  /** Goes back to the first line of what was drawn last, and draws over it. */
+  /** Redraws the screen in place, over the previous output. */
   #draw(): void {
-    // Longer lines would wrap and spoil the drawing in place.
+    // Longer lines would wrap and break the in-place redraw.
     const width = this.#screen.columns - 1;
     const text = screen(this.#plan, this.#states, this.#events, this.#console.address)
       .split('\n')
-      // An address is of no use unless it is whole.
+      // Wrap the console's URL, because a truncated URL is useless.
       .flatMap((line) => (line.includes('?token=') ? pieces(line, width) : line.slice(0, width)))
       .join('\n');
     if (text === this.#drawn) return;
@@ -174,7 +174,7 @@ class ChildServer {
   #restart: NodeJS.Timeout | null = null;
   #onGone: (() => void) | null = null;
 
-  /** `command` is the program and the arguments before the name of the configuration. */
+  /** `command` is the program and the arguments that precede the path of zoo.cfg. */
   constructor(
     plan: PlannedServer,
     command: readonly string[],
@@ -187,7 +187,7 @@ class ChildServer {
     this.#onGivenUp = onGivenUp;
   }
 
-  /** Null while it does not run. */
+  /** Null while the process is not running. */
   get pid(): number | null {
     return this.#process?.pid ?? null;
   }

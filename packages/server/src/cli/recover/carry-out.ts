@@ -60,9 +60,9 @@ async function rewriteHistory(order: Order): Promise<void> {
     state.database.tree.setConfigNode(text, plan.zxid, wallMs);
     const digest = settings.peer.digestEnabled ? state.digest() : null;
     await store.fulfil(storage.installSnapshot(state.openStream(), plan.zxid, digest));
-    // Order matters: if the new epoch took effect earlier and the recovery stopped there, the old
-    // history would win elections with it. The history gets a new ID and belongs to this server
-    // alone, so it does not wait for a member that might know more.
+    // Store the epoch after the snapshot. Otherwise an interruption could let the old history win
+    // elections with the new epoch. The history gets a new ID and no other voters, so this server
+    // does not wait for a member that might have more transactions.
     const historyId = recoveredHistoryId(wallMs, plan.survivor.sid);
     await store.fulfil(storage.storeCurrentEpoch(plan.epoch, historyId, []));
     await store.fulfil(storage.settle());

@@ -11,12 +11,12 @@ import { counterOf, epochOf, makeZxid, ZXID_NONE } from '@zabra/protocol';
 import { whyDiscontinuous } from '../../log/continuity.ts';
 import { type MergeSource, openRun } from './merge-source.ts';
 
-/** Each one that is tried costs a replay. */
+/** Limits the alternative match points, because trying each one costs a replay. */
 const ALTERNATIVES_MAX = 32;
 
 /**
- * How certain the first candidate is.
- *   proven    a link, or the positions of entries in one file
+ * The evidence that the first candidate is the match point.
+ *   proven    a link (the previous zxid in a log header), or the positions of entries in one file
  *   likely    the order of files without links, on two members or contradicted by none
  *   disputed  the order of files on one member, while another has transactions in between
  *   unknown   damage hides it, so only digests can confirm a candidate
@@ -24,10 +24,10 @@ const ALTERNATIVES_MAX = 32;
 export type Proof = 'proven' | 'likely' | 'disputed' | 'unknown';
 
 export interface MatchPoint {
-  /** The first is part of the history in any case; the others are later. */
+  /** Possible match points in zxid order. The first is certainly part of the history. */
   readonly candidates: readonly number[];
   readonly proof: Proof;
-  /** Snapshots at the start of an earlier epoch that hold the same state as the joint. */
+  /** Zxids of snapshots from the start of an earlier epoch, with the match point's state. */
   readonly marks: readonly number[];
 }
 
@@ -99,8 +99,8 @@ function witnessOf(
 }
 
 /**
- * Where damage covers the change of epoch within a file, its length tells which entries it has
- * destroyed, if other members have them. Returns the last one before `first`, or ZXID_NONE.
+ * Finds the match point if it lies in a damaged region of a file, by comparing the region's length
+ * with the sizes of other members' entries. Returns the last zxid before `first`, or ZXID_NONE.
  */
 function measureDamage(
   { runs }: MergeSource,
@@ -121,7 +121,7 @@ function measureDamage(
   return bytes === 0 ? zxid : ZXID_NONE;
 }
 
-/** Infinity if it has no intact copy. */
+/** The size of the log entry; Infinity if no member has an intact copy. */
 function entryBytes(sources: readonly MergeSource[], zxid: number): number {
   for (const source of sources) {
     const run = source.runs.find((one) => one.firstZxid <= zxid && zxid <= one.lastZxid);
@@ -141,7 +141,7 @@ function hasLogAfter({ segments, runs }: MergeSource, zxid: number, first: numbe
   return !runs.some(({ name, isFileEnd }) => name === file.name && isFileEnd);
 }
 
-/** The last transactions between the two that any member has a trace of, in order. */
+/** The highest zxids between `after` and `before` that any member has evidence of, in order. */
 function knownBetween(sources: readonly MergeSource[], after: number, before: number): number[] {
   const known = new Set<number>();
   for (const { runs, segments, snapshots } of sources) {

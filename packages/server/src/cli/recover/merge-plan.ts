@@ -21,7 +21,7 @@ import { type MergedHistory, mergeHistory } from './merged-history.ts';
 export type MergePlan = ReturnType<typeof planMerge>;
 
 export interface MergeInput {
-  /** The first is the directory that is written. */
+  /** The merged data is written to the first source. */
   readonly sources: readonly [MergeSource, ...MergeSource[]];
   /** Null for a standalone server. */
   readonly ensemble: EnsembleConfig | null;
@@ -98,7 +98,7 @@ function whyUnrelated(one: MergeSource, other: MergeSource): string | null {
   return null;
 }
 
-/** For files without an id. */
+/** Whether a source without a history ID was last written before `other` was recovered. */
 function predatesRecovery({ historyId, zxid, times }: MergeSource, other: MergeSource): boolean {
   const recoveredMs = recoveryTimeMs(other.historyId);
   if (historyId !== 0 || zxid === 0 || recoveredMs === null) return false;

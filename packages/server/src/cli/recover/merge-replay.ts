@@ -71,7 +71,7 @@ export class MergeReplay {
     return true;
   }
 
-  /** False if it did not advance. */
+  /** Returns false if no transaction was applied. */
   #applyRun(source: MergeSource, run: Run, from: number, to: number): boolean {
     if (run.firstZxid > from || run.lastZxid < from) return false;
     const segment = openRun(source, run);
@@ -83,7 +83,7 @@ export class MergeReplay {
       const error = this.#sink.txnError;
       if (error !== null) throw new Error(`Cannot apply the transaction ${hex(next)}: ${error}`);
       this.zxid = next++;
-      // A later match shows that an earlier contradiction was harmless, or has been overwritten.
+      // A matching digest shows that any earlier mismatch was harmless or has been overwritten.
       if (agreement.agreed.zxid === this.zxid) this.#contradiction = null;
       else this.#compareCheckpoints();
     }

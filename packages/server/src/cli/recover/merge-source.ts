@@ -31,7 +31,7 @@ export interface Run {
   readonly firstZxid: number;
   lastZxid: number;
   endPosition: number;
-  /** The entry directly before it in the file; ZXID_NONE: damage, or the header. */
+  /** The zxid of the preceding entry; ZXID_NONE if the run follows damage or the header. */
   readonly afterZxid: number;
   /** Nothing but padding follows it in the file. */
   isFileEnd: boolean;
@@ -66,7 +66,7 @@ export async function examineSource(
     /** Apache's server does not record how far its log has reached. */
     hasWatermark: slot !== null,
     checkpoint: slot?.checkpoint ?? null,
-    /** Its entries are genuine, but its snapshots and the order of its files are not evidence. */
+    /** A diverged member's entries are usable, but its snapshots and file order are not trusted. */
     isDiverged: readDiverged(reader) !== null,
     ...boundsOf(store, reader, segments.length > 0),
     ...indexLog(reader, segments, storage.recordBytesMax),
@@ -93,7 +93,7 @@ function boundsOf({ storage }: OfflineStore, reader: DiskReader, hasLog: boolean
     isEndKnown,
     /** Upper bound of the current epoch; Infinity: nothing is known. */
     epochMax: hasEvidence || currentEpoch > 0 ? currentEpoch : Infinity,
-    /** The history up to `zxid` is certainly one that the leader of this epoch had. */
+    /** The leader of this epoch is known to have had the history up to `zxid`. */
     epoch: Math.max(epochOf(zxid), isEndKnown && isEpochKnown ? currentEpoch : 0),
   };
 }
@@ -137,7 +137,7 @@ export function openRun({ reader, recordBytesMax }: MergeSource, run: Run): Segm
   return segment;
 }
 
-/** From `myid` beside `version-2`; null if there is none. */
+/** Reads the server ID from the `myid` next to `version-2`; null if there is none. */
 function readSid({ snap }: DataDirectories): number | null {
   const file = path.join(path.dirname(snap), 'myid');
   if (path.basename(snap) !== 'version-2' || !fs.existsSync(file)) return null;

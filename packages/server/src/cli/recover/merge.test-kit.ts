@@ -27,7 +27,7 @@ import { ReplicatedState } from '../../ops/replicated-state.ts';
 export interface Txn {
   readonly zxid: number;
   readonly bytes: Uint8Array;
-  /** Of the tree after it. */
+  /** The tree's digest after this transaction. */
   readonly digest: string;
 }
 
@@ -46,7 +46,7 @@ export function configure(root: string, sid: number, ...lines: string[]) {
 
 export type Member = ReturnType<typeof configure>;
 
-/** `before`, then `count` creations in that epoch. */
+/** Returns `before` followed by `count` creates in the given epoch. */
 export function extend(before: readonly Txn[], epoch: number, count: number, timeMs = 1): Txn[] {
   const { state: options } = offlineOptions(loadSettings(['0', '/'], {}, ''));
   const state = new ReplicatedState(options, nodeHashes);
@@ -77,7 +77,7 @@ export function digestOf(state: ReplicatedState): string {
   return `${hi >>> 0}:${lo >>> 0}`;
 }
 
-/** As a server that logs them and stops cleanly. */
+/** Writes the files of a server that has logged `txns` and shut down cleanly. */
 export async function writeMember(
   { settings }: Member,
   txns: readonly Txn[],
@@ -101,7 +101,7 @@ export async function writeMember(
   for (const { zxid, bytes } of txns) {
     if (epochOf(zxid) > storage.currentEpoch) {
       await store.fulfil(storage.syncBeforeLeading());
-      // The other epochs begin within a file.
+      // Only epoch 2 starts a new log file; the others begin in the middle of one.
       if (epochOf(zxid) === 2) storage.txnLog.roll();
       await store.fulfil(storage.storeAcceptedEpoch(epochOf(zxid)));
       await store.fulfil(storage.storeCurrentEpoch(epochOf(zxid), historyId));
@@ -119,7 +119,7 @@ export function filesOf(directory: string, prefix: string): string[] {
   return names.sort().map((name) => path.join(directory, name));
 }
 
-/** Leaves what Apache would have written: no links and no side files. */
+/** Converts the files to Apache's format: no links in log headers, and no side files. */
 export function makeApache({ log, snap }: Member): void {
   for (const file of filesOf(log, 'log.')) {
     fs.writeFileSync(file, fs.readFileSync(file).fill(0, 8, 16));
@@ -135,7 +135,7 @@ export function flip(file: string, position: number): void {
   fs.writeFileSync(file, bytes);
 }
 
-/** Flips a bit in the entry: with `prng` anywhere, also in its length and its end marker. */
+/** Flips a bit in the entry. With `prng`, it may be any bit, even in the length or end marker. */
 export function damageEntry({ log }: Member, { bytes }: Txn, prng: Prng | null = null): void {
   for (const file of filesOf(log, 'log.')) {
     const at = fs.readFileSync(file).indexOf(Buffer.from(bytes));

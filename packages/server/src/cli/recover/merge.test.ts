@@ -68,7 +68,7 @@ function damage(member: kit.Member, txns: readonly kit.Txn[], prng: Prng, losesF
   const logs = kit.filesOf(member.log, 'log.').slice(0, -1);
   for (const file of logs) if (losesFiles && prng.below(6) === 0) fs.rmSync(file);
   const entries = txns.filter((txn, index) => {
-    // The last entry stays, so that the end of each member is known.
+    // Keep the last entry intact, so that each member's last zxid is known.
     if (index === txns.length - 1 || prng.below(4) > 0) return kit.hasEntry(member, txn);
     kit.damageEntry(member, txn, prng);
     return false;

@@ -30,7 +30,7 @@ import { type MergePlan, mergePlanText, moveToNewZxid, planMerge } from './merge
 import { examineSource, type MergeSource } from './merge-source.ts';
 
 export interface MergeOrder {
-  /** Its directories must be locked. */
+  /** The caller must have locked the data directories. */
   readonly settings: ServerSettings;
   readonly fences: Fences;
   readonly places: readonly string[];
@@ -124,7 +124,7 @@ function directoriesAt(place: string): DataDirectories {
   return { snap: found.snap, log: found.snap };
 }
 
-/** An interrupted merge may have left a part of its copy. */
+/** Finds an unused backup name, because an interrupted merge may have left a partial copy. */
 function freeBackup({ snap }: DataDirectories, zxid: number): string {
   const first = path.join(path.dirname(snap), `before-recovery-${zxidToHex(zxid)}`);
   let name = first;

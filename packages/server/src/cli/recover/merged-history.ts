@@ -16,14 +16,14 @@ import { findMatchPoint, type Proof } from './epoch-match-point.ts';
 import { MergeReplay } from './merge-replay.ts';
 import type { MergeSource } from './merge-source.ts';
 
-/** Intact snapshots that are tried before a contradiction is reported. */
+/** How many intact snapshots are tried before a mismatch is reported. */
 const BASES_MAX = 4;
 
-/** The part of the path within one epoch. */
+/** The part of the merged history that lies within one epoch. */
 interface Leg {
   readonly epoch: number;
   readonly lastZxid: number;
-  /** How certain it is that it follows the previous leg. `broken`: no candidate fits. */
+  /** The certainty that this leg follows the previous one. `broken`: no match point fits. */
   readonly proof: Proof | 'broken';
   /** The previous leg is only a guess, which digests must confirm. */
   readonly isGuess: boolean;
@@ -40,13 +40,13 @@ interface Base {
 export interface MergedHistory {
   readonly replay: MergeReplay;
   readonly base: string;
-  /** What is lost or may be lost; the operator must accept each. */
+  /** Actual or possible data losses; the operator must accept each. */
   readonly losses: string[];
-  /** What could be checked only in part. */
+  /** Messages about checks that were incomplete. */
   readonly notes: string[];
 }
 
-/** A number is the epoch whose joint was chosen wrongly. */
+/** The merged history, or the epoch whose match point was chosen wrongly. */
 type Attempt = MergedHistory | number;
 
 export function mergeHistory(
@@ -63,7 +63,7 @@ export function mergeHistory(
   }
 }
 
-/** Oldest first. `choices` has the index of the candidate to take, by epoch. */
+/** Returns the legs, oldest first. `choices` maps an epoch to the index of its match point. */
 function tracePath(
   sources: readonly MergeSource[],
   endZxid: number,
@@ -101,7 +101,7 @@ class PathReplay {
       if (typeof attempt === 'number') return attempt;
       if (attempt === null || attempt.replay.isAhead) continue;
       if (attempt.replay.contradiction === null && contradicted.length === 0) return attempt;
-      // An older snapshot is better only if it leads to the end.
+      // Prefer an older snapshot only if replaying from it loses nothing.
       if (attempt.replay.contradiction === null && attempt.losses.length === 0) return attempt;
       if (contradicted.push(base) === BASES_MAX) break;
     }

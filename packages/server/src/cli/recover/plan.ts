@@ -31,9 +31,9 @@ import type { Survivor } from './survivor.ts';
 export interface Places {
   /** zoo.cfg, absolute. */
   readonly configFile: string;
-  /** Directory of the copy, which must not exist. */
+  /** The backup directory, which must not exist yet. */
   readonly backup: string;
-  /** File of the record, which must not exist. */
+  /** The JSON file that documents the recovery, which must not exist yet. */
   readonly record: string;
 }
 

@@ -44,7 +44,7 @@ async function recover(...args: readonly string[]): Promise<{ code: number | nul
   return { code, text: program.out + program.err };
 }
 
-/** Of every file, its name and its contents. */
+/** A hash of the names and contents of all files. */
 function fingerprint(): string {
   const hash = createHash('sha256');
   for (const name of fs.readdirSync(root, { recursive: true }).map(String).sort()) {
@@ -109,11 +109,11 @@ describe('zabra recover', () => {
 
   it('can be repeated after an interruption at any point', async () => {
     const version = path.join(root, 'data/version-2');
-    // After the epochs, before the history.
+    // Interrupted after writing the epochs, but before replacing the history.
     fs.writeFileSync(path.join(version, 'acceptedEpoch'), '1027');
     fs.writeFileSync(path.join(version, 'currentEpoch'), '1027');
     assert.equal(await zxidNow(), LAST);
-    // After the record, before the configuration.
+    // Interrupted after writing the recovery record, but before the configuration.
     const dynamic = `${config}.dynamic.80300000000.tmp`;
     fs.mkdirSync(dynamic);
     const failed = await recover('--yes', `1@${LAST}`);
@@ -165,7 +165,7 @@ describe('zabra recover, with unsafe requests', () => {
       1,
       /less than the current epoch/,
       () => {
-        // The watermark would correct the file.
+        // Otherwise the server would repair currentEpoch from the watermark.
         fs.rmSync(path.join(root, 'data/version-2/zabra.watermark'));
         fs.writeFileSync(path.join(root, 'data/version-2/currentEpoch'), '7');
       },

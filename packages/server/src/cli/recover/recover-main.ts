@@ -148,7 +148,7 @@ async function isConfirmed(confirmation: string, yes: string | undefined): Promi
 }
 
 async function ask(question: string): Promise<string> {
-  // The terminal edits the line: the escape sequences of Node's editor would be printed as text.
+  // Leave line editing to the terminal: readline's escape sequences would be printed as text.
   const terminal = createInterface({
     input: process.stdin,
     output: process.stdout,

@@ -9,7 +9,7 @@ import { QUOTA_COMMANDS } from './quota-commands.ts';
 import { READ_COMMANDS } from './read-commands.ts';
 import { WRITE_COMMANDS } from './write-commands.ts';
 
-/** Commands about the shell itself, with the syntax that the usage gives. */
+/** Commands that control the shell itself, with their syntax for the usage text. */
 export const SHELL_COMMANDS: Readonly<Record<string, string>> = {
   close: '',
   connect: 'host:port',

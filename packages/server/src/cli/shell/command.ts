@@ -27,11 +27,11 @@ export interface CommandContext {
 }
 
 export interface Command {
-  /** What follows the name in the usage. */
+  /** The argument syntax, shown after the command name in the usage text. */
   readonly syntax: string;
   /** Printed after the syntax on incorrect usage. */
   readonly optionTable?: string;
-  /** As `parseArguments` takes them. */
+  /** The option letters, in the format of `parseArguments`. */
   readonly options?: string;
   readonly longOptions?: readonly string[];
   /** The minimum number of arguments. */
@@ -40,10 +40,10 @@ export interface Command {
   run(context: CommandContext, args: Arguments): Promise<void>;
 }
 
-/** By name. */
+/** Commands by name. */
 export type Commands = Readonly<Record<string, Command>>;
 
-/** The int of that option as Java reads it; undefined when it is not given. @throws ShellFailure */
+/** Parses an option as a Java int; undefined if it is absent. @throws ShellFailure */
 export function intOption({ options }: Arguments, name: string): number | undefined {
   const text = options.get(name);
   if (text === undefined) return undefined;

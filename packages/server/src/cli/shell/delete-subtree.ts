@@ -11,7 +11,7 @@ import { childPath, ifThere } from './znode-paths.ts';
 
 /** Leaves room below 1 MiB for a chroot before each path. */
 const BATCH_BYTES_MAX = 768 * 1024;
-/** A delete in a multi without its path: header, length and version. */
+/** The size of a delete in a multi, excluding the path: header, length and version. */
 const DELETE_BYTES = 17;
 const READS_IN_FLIGHT = 100;
 

@@ -22,7 +22,7 @@ type Callback = (event: WatchEvent) => void;
 export interface FakeNode {
   data: Uint8Array | null;
   acl: readonly Acl[];
-  /** As shown, but for what follows from the data and the children. */
+  /** The Stat, except for the fields that are derived from the data and the children. */
   stat: Mutable<Stat>;
   /** Children ever created: the next sequential number. */
   childCounter: number;
@@ -45,11 +45,11 @@ const NO_STAT: Stat = {
 
 export class FakeServer {
   readonly nodes = new Map<string, FakeNode>();
-  /** Of the last transaction. */
+  /** The zxid of the last transaction. */
   zxid: bigint = 0n;
   nowMs = 0;
   isReachable = true;
-  /** How many sessions were closed, and how many left behind. */
+  /** How many sessions were closed, and how many were abandoned. */
   closedCount = 0;
   abandonedCount = 0;
   readonly #watches = new Map<string, Set<Callback>>();
@@ -63,7 +63,7 @@ export class FakeServer {
     ]);
   }
 
-  /** A znode that is simply there. */
+  /** Adds a znode directly, for test setup. */
   put(
     path: string,
     data: string | null,
@@ -122,7 +122,7 @@ export class FakeServer {
     for (const callback of callbacks) callback({ type, path, zxid: this.zxid });
   }
 
-  /** A new transaction has been applied. */
+  /** Recomputes quota usage after a transaction. */
   recount(): void {
     for (const [path, node] of this.nodes) {
       const match = /^\/zookeeper\/quota(\/.*)\/zookeeper_stats$/.exec(path);
@@ -258,7 +258,7 @@ export class FakeClient {
     return server.statOf(path);
   };
 
-  /** Deletes alone, which is all that the shell puts into one. */
+  /** Supports only deletes, because the shell uses multi for nothing else. */
   multi = async (ops: readonly DeleteOp[]) => {
     for (const { path } of ops) await this.delete(path);
   };
@@ -308,7 +308,7 @@ export class FakeClient {
     return server;
   }
 
-  /** A missing parent is told by the path of the child. */
+  /** If the parent is missing, the error carries the child's path. */
   #parent(path: string): FakeNode {
     const parent = this.#server.nodes.get(parentOf(path));
     if (parent === undefined) throw failure('NONODE', 'create', path);

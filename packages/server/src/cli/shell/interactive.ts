@@ -60,8 +60,8 @@ export async function runInteractive(
 }
 
 /**
- * Standard output of a shell whose user may be typing. What is printed meanwhile goes above that
- * line, which is then drawn again.
+ * Standard output of the interactive shell. Text that is printed while the user is typing appears
+ * above the input line, which is then redrawn.
  */
 export class ShellOutput implements TextSink {
   readonly stream: NodeJS.WriteStream;
@@ -108,7 +108,7 @@ async function pathsBeside(client: ShellClient, word: string): Promise<readonly 
     const { children } = await client.getChildren(word.slice(0, slash) || '/');
     return children.toSorted().map((name) => word.slice(0, slash + 1) + name);
   } catch {
-    // No such directory, no permission, no server: nothing to offer.
+    // Offer no completions if the parent is missing or unreadable, or the server is unreachable.
     return [];
   }
 }

@@ -60,7 +60,7 @@ export class Printer {
     (this.isOld ? this.#err : this.#out).write(`${statText(stat)}\n`);
   }
 
-  /** On one line and sorted, as the original prints a list. */
+  /** Prints the names sorted and on one line, as ZooKeeper's shell does. */
   list(names: readonly string[]): void {
     this.line(`[${names.toSorted().join(', ')}]`);
   }

@@ -64,7 +64,7 @@ export const QUOTA_COMMANDS: Commands = {
       }
       const value = limitValue(option, args.options.get(option) ?? '');
       checkPath(path);
-      // The root's usage would be the whole tree's, which no server keeps.
+      // Rejects a quota on the root, because servers do not track usage for the whole tree.
       checkPath(`${QUOTA_PATH}${path}`);
       await setLimit(client, printer, path, KEYS[option] as LimitKey, value);
     },

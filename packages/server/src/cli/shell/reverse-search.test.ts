@@ -7,7 +7,7 @@ import { ReverseSearch } from './reverse-search.ts';
 
 const LINES = ['ls /', 'create /app x', 'get /app', 'get /app'];
 
-/** `shown` is the last thing that stood in the line. */
+/** Types the keys. `shown` is the final content of the displayed line. */
 async function type(keys: string): Promise<{ typed: string; shown: string }> {
   const [terminal, output] = [new PassThrough(), new PassThrough()];
   const search = new ReverseSearch(
@@ -20,7 +20,7 @@ async function type(keys: string): Promise<{ typed: string; shown: string }> {
   let typed = '';
   for await (const chunk of search) typed += String(chunk);
   const text = String(output.read() ?? '');
-  // What clears the line ends with this.
+  // Each redraw clears the line with this escape sequence.
   return { typed, shown: text.split('\x1b[2K').at(-1) ?? '' };
 }
 

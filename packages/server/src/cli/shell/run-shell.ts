@@ -15,7 +15,7 @@ import { Shell } from './shell.ts';
 import { EXIT_FAILURE, EXIT_OK, failureLine, keeperLine } from './shell-failure.ts';
 import { parseShellOptions, type ShellOptions } from './shell-options.ts';
 
-/** How long the first prompt waits for a session, ms: it shows whether there is one. */
+/** How long to wait for a session before the first prompt, which shows the session state. */
 const FIRST_PROMPT_WAIT_MS = 1000;
 
 export interface ShellStreams {

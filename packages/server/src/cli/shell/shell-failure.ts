@@ -65,11 +65,11 @@ const CODE_NAMES: Readonly<Partial<Record<ZooKeeperErrorCode, string>>> = {
   SESSIONCLOSEDREQUIRESASLAUTH: 'Session closed because client failed to authenticate',
   QUOTAEXCEEDED: 'Quota has exceeded',
   THROTTLEDOP: 'Op throttled due to high load',
-  // The original fails the calls of a closed session as those of an expired one.
+  // ZooKeeper's shell reports a call on a closed session as a session expiry.
   CLOSING: 'Session expired',
 };
 
-/** Results that have a line of their own, which ends with the path. */
+/** Errors that have a specific message, to which the path is appended. */
 const LINES: Readonly<Partial<Record<ZooKeeperErrorCode, string>>> = {
   NONODE: 'Node does not exist: ',
   NODEEXISTS: 'Node already exists: ',

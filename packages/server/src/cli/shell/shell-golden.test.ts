@@ -17,8 +17,9 @@ const at = (hour: number, minute: number, second: number): number =>
 const BLOCK = '\nWATCHER::\n\nWatchedEvent state:';
 
 /**
- * Why a case differs, and what it then is. A failed command exits with 1 where the original said 0,
- * a Java stack trace is a line of our own, an interactive shell ends its output with a newline.
+ * Commands whose results differ from the recording, and the expected results. Zabra's shell exits
+ * with 1 instead of 0 on failure, prints one line instead of a Java stack trace, and ends
+ * interactive output with a newline.
  */
 const DIFFERENCES: readonly [RegExp, (recording: Transcript) => Partial<Outcome>][] = [
   [/^set -b \S+ !!$/, () => ({ stderr: '-b data must be in base64\n' })],
@@ -27,27 +28,27 @@ const DIFFERENCES: readonly [RegExp, (recording: Transcript) => Partial<Outcome>
   [
     /^addauth nosuch x$/,
     ({ stdout }) => ({
-      // The original does not wait for the answer, so its block comes too late to be seen.
+      // ZooKeeper's shell does not wait for the reply, so it never prints this event.
       stdout: `${stdout}${BLOCK}AuthFailed type:None path:null zxid: -1\n`,
       stderr: 'KeeperErrorCode = AuthFailed\n',
       exitCode: 1,
     }),
   ],
-  // The original sends no password, and ends before it hears that this has cost it its session.
+  // ZooKeeper's shell sends no password, and exits before it sees the session close.
   [/^addauth digest$/, () => ({ stderr: 'addauth scheme auth\n', exitCode: 1 })],
   [/^setquota -n (?:0|abc) |^setquota -b -5 |^setquota -n 5 \/zookeeper/, () => ({ exitCode: 1 })],
   [/^listquota \/nope$/, () => ({ exitCode: 1 })],
   [/^delquota \/q$/, ({ stdout }) => ({ exitCode: stdout.includes('not exist') ? 1 : 0 })],
   [/^listquota \/q$/, ({ stderr }) => ({ exitCode: stderr.includes('not exist') ? 1 : 0 })],
-  // The recordings are of 3.10, which has one command more.
+  // The recordings are from 3.10, which also lists `exit`.
   [/^help$/, ({ stderr }) => ({ stderr: stderr.replace('\texit \n', '') })],
-  // Hosts of no particular order; ours is that of the configuration.
+  // ZooKeeper's shell lists hosts in arbitrary order; ours uses the configuration's order.
   [/^config -c$/, ({ stdout }) => ({ stdout: stdout.replace(/127\S+\n$/, CLIENTS) })],
 ];
 
 const CLIENTS = '127.0.0.1:25201,127.0.0.1:25202,127.0.0.1:25203,127.0.0.1:25204\n';
 
-/** Cases that show nothing of ours: the version of the original, a warning of its line editor. */
+/** Cases that apply only to ZooKeeper's shell: its version, and its line editor's warning. */
 const LEFT_OUT = /^(?:version|)$/;
 
 const CONFIG = [
@@ -145,7 +146,7 @@ test('zkCli.sh with piped input prints the output recorded in interactive-piped.
   assert.ok(recording !== undefined);
   const outcome = await replay(server, ['-server', '127.0.0.1:25110'], `${lines.join('\n')}\n`);
   assert.equal(outcome.stdout, recording.stdout);
-  // Two lines of the original's line editor, and the command that only 3.10 has.
+  // Drop two lines from the Java line editor, and `exit`, which only 3.10 lists.
   const stderr = recording.stderr.split('\n').slice(2).join('\n').replace('\texit \n', '');
   assert.equal(outcome.stderr, stderr);
   assert.equal(outcome.exitCode, 0);

@@ -28,7 +28,7 @@ export class ShellLogin {
     this.#kerberos = new KerberosClient(sasl);
     this.isOptional = sasl.isOptional;
     const { mechanism } = this.#kerberos;
-    // It must fail before the connection times out, or the client would try it again for ever.
+    // The login must fail before the connection times out, or the client would retry forever.
     const bounded = within(Math.min(OPTIONAL_WAIT_MS, Math.ceil(timeoutMs / 2)), mechanism);
     this.options = { saslMechanism: (server) => (this.isOptional ? bounded : mechanism)(server) };
   }

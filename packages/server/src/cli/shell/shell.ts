@@ -23,7 +23,7 @@ import {
 import { ShellLogin } from './shell-login.ts';
 import type { ShellOptions } from './shell-options.ts';
 
-/** As many lines as `history` shows. */
+/** The number of lines that `history` shows. */
 const HISTORY_SHOWN = 11;
 
 /** States as watch events name them. */
@@ -46,7 +46,7 @@ export class Shell {
   readonly #openClient: OpenClient;
   readonly #tls: ClientSecurity['tls'];
   readonly #login: ShellLogin;
-  /** The lines that were run, numbered from 0 over its whole life, connects included. */
+  /** All lines that were run, numbered from 0. `connect` does not reset the history. */
   readonly #history: string[] = [];
   /** One function for all watches, so that an event is printed once. */
   readonly #watch = (event: WatchEvent): void => {
@@ -80,7 +80,7 @@ export class Shell {
   }
 
   get prompt(): string {
-    // An expired session is shown as the original shows it.
+    // ZooKeeper's shell shows an expired session as CLOSED.
     const state = this.#client.state === 'EXPIRED' ? 'CLOSED' : this.#client.state;
     return `[zk: ${this.#servers}(${state}) ${this.#history.length}] `;
   }
@@ -92,7 +92,7 @@ export class Shell {
     if (client !== this.#client) await this.reached();
   }
 
-  /** One typed line; an empty one is no command and does not count. */
+  /** Runs one input line. An empty line is ignored and is not added to the history. */
   async runLine(line: string): Promise<void> {
     const words = splitLine(line);
     if (words.length === 0) return;
@@ -100,7 +100,7 @@ export class Shell {
     await this.run(words);
   }
 
-  /** Never throws: what goes wrong is printed and becomes the exit code. */
+  /** Never throws: errors are printed and set the exit code. */
   async run(words: readonly string[]): Promise<void> {
     try {
       await this.#execute(words);
@@ -155,7 +155,7 @@ export class Shell {
     if (isConnected && login.isActive) this.printer.sessionEvent('SaslAuthenticated');
   }
 
-  /** For a command that found no connection because the login could not begin. */
+  /** Explains a connection loss that was caused by a failed login; null for other errors. */
   #loginLine(error: unknown): string | null {
     if (!isZooKeeperError(error) || error.code !== 'CONNECTIONLOSS') return null;
     return this.#login.failureLine(this.#client.lastFailure);
@@ -163,7 +163,7 @@ export class Shell {
 
   async #execute(words: readonly string[]): Promise<void> {
     const [word = '', ...tokens] = words;
-    // ZooKeeper 3.10 has both; the usage is that of 3.9.
+    // ZooKeeper 3.10 accepts both `exit` and `quit`. The usage text follows 3.9.
     const name = word === 'exit' ? 'quit' : word;
     const command = COMMANDS.get(name);
     if (command !== undefined) {

@@ -19,7 +19,7 @@ export interface Outcome {
 }
 
 export interface Transcript extends Outcome {
-  /** Words behind `zkCli.sh`. */
+  /** The arguments of `zkCli.sh`. */
   readonly args: readonly string[];
 }
 
@@ -38,7 +38,7 @@ export function recorded(file: string): Transcript[] {
   }));
 }
 
-/** Runs our shell; `input` is what stands in its pipe; `isTTY`: it prints to a terminal. */
+/** Runs Zabra's shell with `input` piped in. `isTTY` makes its output look like a terminal. */
 export async function replay(
   server: FakeServer,
   args: readonly string[],
@@ -50,7 +50,7 @@ export async function replay(
   const stdin = new PassThrough();
   stdin.end(input);
   const streams = { input: stdin, output: stdout, error: stderr } as unknown as ShellStreams;
-  // The shell asks for nothing that it has not.
+  // FakeClient implements every method that the shell calls.
   const open = () => new FakeClient(server) as unknown as ShellClient;
   const exitCode = await runShell(args, streams, open);
   return { stdout: textOf(stdout), stderr: textOf(stderr), exitCode };

@@ -150,7 +150,7 @@ function base64Bytes(text: string): Buffer {
   return bytes;
 }
 
-/** Null when nothing is to change. */
+/** The requested membership change; null if there is none. */
 function changeOf({ options }: Arguments) {
   const isWhole = options.has('file') || options.has('members');
   if (options.has('file') && options.has('members')) {
@@ -170,7 +170,7 @@ function changeOf({ options }: Arguments) {
   return isNothing ? null : { members, joining, leaving };
 }
 
-/** Hexadecimal, as the configuration itself writes its version. */
+/** Parses `-v` as hexadecimal, the format of the configuration's `version` line. */
 function versionOf({ options }: Arguments): bigint | undefined {
   const text = options.get('v');
   if (text === undefined) return undefined;
@@ -188,7 +188,7 @@ function membersIn(file: string): string {
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
     const reason = isMissing ? 'No such file or directory' : (error as Error).message;
-    // The original names the file twice.
+    // ZooKeeper's shell also prints the file name twice.
     throw new ShellFailure(`Error processing ${file}${file} (${reason})`);
   }
   const lines = text.split('\n').map((line) => line.trim());

@@ -64,7 +64,7 @@ export async function* walkSubtree(
   }
 }
 
-/** The whole walk as a list, before anything that was found is changed. */
+/** Collects all paths first, so that the caller's changes cannot affect the walk. */
 export async function subtreePaths(client: ShellClient, top: string): Promise<string[]> {
   const paths: string[] = [];
   for await (const path of walkSubtree(client, top)) paths.push(path);
@@ -80,7 +80,7 @@ async function childPaths(
   return children.toSorted().map((name) => childPath(path, name));
 }
 
-/** What was found; `otherwise` when there is no such znode. */
+/** Returns the result of `found`, or `otherwise` if the znode does not exist. */
 export async function ifThere<T>(found: Promise<T>, otherwise: T): Promise<T> {
   try {
     return await found;

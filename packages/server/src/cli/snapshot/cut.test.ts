@@ -91,7 +91,7 @@ describe('loadHistory', () => {
 
   it('refuses a log that was damaged, and one that has a gap', async () => {
     const copy = makeDirectory();
-    // A server that runs keeps a socket there.
+    // The lock file of a running server is a socket.
     const isFile = (file: string): boolean => !file.endsWith('zabra.lock');
     fs.cpSync(home, copy, { recursive: true, filter: isFile });
     const directory = path.join(copy, 'version-2');
@@ -100,7 +100,7 @@ describe('loadHistory', () => {
       (a, b) => parseInt(a.slice(4), 16) - parseInt(b.slice(4), 16),
     );
     for (const name of fs.readdirSync(directory)) {
-      // What begins behind it would do without it.
+      // Remove later snapshots, which would make the damaged log file unnecessary.
       if (name.startsWith('snapshot.') && name !== 'snapshot.0')
         fs.rmSync(path.join(directory, name));
     }

@@ -17,7 +17,7 @@ import { timeText } from '../../host/time-text.ts';
 import { EPOCH_LEAP } from '../../log/epoch-files.ts';
 import { ACCEPTED_EPOCH_FILE } from '../../log/file-names.ts';
 
-/** In the data directory, where it outlives `version-2`, and beside the backup. */
+/** Stored next to the backup, and in dataDir so that it survives the removal of `version-2`. */
 const RECORD_FILE = 'zabra.restore-epoch';
 /** Other members that are restored to the same zxid within this time get the same epoch. */
 const ROUND_MS = 6 * 3_600_000;
@@ -38,7 +38,7 @@ export interface EpochQuestion {
   readonly askedEpoch: number | null;
 }
 
-/** Chooses and records it. Throws if the epoch that was asked for is too low. */
+/** Chooses and records the epoch. Throws if the requested epoch is too low. */
 export function claimEpoch(question: EpochQuestion, say: (line: string) => void): number {
   const { backup, dataDir, zxid, knownEpoch, askedEpoch } = question;
   const [own, shared] = [path.join(dataDir, RECORD_FILE), path.join(homeOf(backup), RECORD_FILE)];
@@ -52,7 +52,7 @@ export function claimEpoch(question: EpochQuestion, say: (line: string) => void)
     Date.now() - last.timeMs < ROUND_MS &&
     !last.members.includes(member);
   const highest = Math.max(seen, epochMovedAside(dataDir));
-  // Members have seen different epochs, and must arrive at the same one.
+  // Round up, so that members that have seen different epochs choose the same one.
   const next = (Math.floor(Math.max(highest, last?.epoch ?? 0) / EPOCH_LEAP) + 2) * EPOCH_LEAP;
   const epoch = askedEpoch ?? (isRound && last.epoch > highest ? last.epoch : next);
   if (epoch <= highest || epoch >= EPOCH_MAX) {
@@ -79,7 +79,7 @@ export function claimEpoch(question: EpochQuestion, say: (line: string) => void)
   return epoch;
 }
 
-/** The backups of `zabra k8s backup` share the directory above them. */
+/** The directory for the record. Backups from `zabra k8s backup` share their parent directory. */
 function homeOf(backup: string): string {
   const isOwn =
     fs.statSync(backup).isDirectory() && !/^zookeeper-\d{8}T/.test(path.basename(backup));

@@ -61,7 +61,7 @@ export async function restore(from: string, to: string, flags: RestoreFlags): Pr
   }
 }
 
-/** As `tree cp --mirror`, from the backup. */
+/** Mirrors the backup onto a running ensemble, like `tree cp --mirror`. */
 async function restoreOver(
   { state }: StoredState,
   root: string,

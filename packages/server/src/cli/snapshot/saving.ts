@@ -72,7 +72,7 @@ function fileFor(to: string, zxid: number): string {
   return path.join(to, snapshotName(zxid));
 }
 
-/** A rebuilt ensemble uses its zxids again. A damaged file may be replaced. */
+/** Compares digests, because a rebuilt ensemble reuses zxids. A damaged file may be replaced. */
 function hasOtherState(file: string, state: StoredState['state']): boolean {
   const ours = state.digest();
   const theirs = orElse(null, () => readSnapshotFile(file).state.digest());

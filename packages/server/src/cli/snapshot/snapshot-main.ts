@@ -21,7 +21,7 @@ import { verify } from './verifying.ts';
 
 type Typed<Flags> = Omit<Flags, 'moment'> & { readonly at?: string };
 
-/** For a command whose output is data. */
+/** Prints to standard error, for commands that write data to standard output. */
 const sayAside = (line: string): void => void process.stderr.write(`${line}\n`);
 
 const EXAMPLES = [

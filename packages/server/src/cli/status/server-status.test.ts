@@ -21,7 +21,7 @@ const DYNAMIC = 'Client port not found in static config file. Looking in dynamic
 type Found = ReturnType<typeof findClients>;
 interface Row {
   readonly name: string;
-  /** Behind the line of dataDir; ROOT is that directory. */
+  /** The zoo.cfg text after the dataDir line. ROOT is replaced by that directory. */
   readonly text: string;
   readonly found: Found;
   readonly says?: readonly string[];

@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 
-/** By full name, such as `zabra tree ls`. */
+/** Commands by full name, such as `zabra tree ls`. */
 type Commands = ReadonlyMap<string, Command>;
 
 export function completionScript(shell: 'bash' | 'zsh' | 'fish', commands: Commands): string {

@@ -26,7 +26,7 @@ export function protectTerminal(stream: NodeJS.WriteStream): void {
   };
 }
 
-/** For the escape sequences of the program itself. */
+/** Bypasses the escaping, for the program's own escape sequences. */
 export function writeUnescaped(
   stream: NodeJS.WriteStream,
   text: string,

@@ -16,7 +16,7 @@ export function unknownOptionIn(args: readonly string[]): string {
   return unknown === undefined ? '' : `Unknown option "${unknown}"\n`;
 }
 
-/** For commander's `exitOverride`: its own code for invalid arguments, 1, is a result here. */
+/** For commander's `exitOverride`: usage errors exit with 2, because 1 reports a result. */
 export function exitAfterUsage({ exitCode }: { readonly exitCode: number }): never {
   process.exit(exitCode === 0 ? 0 : EXIT_INVALID);
 }
@@ -27,7 +27,7 @@ export async function endWith(exitCode: number, run: () => unknown): Promise<voi
     await run();
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\n`);
-    // A signal has a code of its own.
+    // Keep the exit code if a signal handler has already set one.
     process.exitCode ||= exitCode;
   }
 }

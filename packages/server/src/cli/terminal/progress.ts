@@ -45,7 +45,7 @@ export class Progress implements WorkProgress {
     this.onWork(this.#describe);
   };
 
-  /** Prints the text now and then, and throws once the command is interrupted. */
+  /** Prints the text periodically, and throws once the command is interrupted. */
   onWork(text: () => string): void {
     this.signal.throwIfAborted();
     const nowMs = performance.now();

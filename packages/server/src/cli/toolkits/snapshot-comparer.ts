@@ -144,7 +144,7 @@ function parse(args: readonly string[]) {
   return null;
 }
 
-/** Znodes by their depth, each layer by path. */
+/** Groups the znodes by depth, and sorts each layer by path. */
 function load(file: string): Layers {
   const seconds = (sinceMs: number): string => ((performance.now() - sinceMs) / 1000).toFixed(6);
   const openedMs = performance.now();

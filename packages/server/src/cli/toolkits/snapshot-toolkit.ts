@@ -20,7 +20,7 @@ const USAGE = `USAGE: SnapshotFormatter [-d|-json] snapshot_file
 const SUMMARY_USAGE = `USAGE: SnapshotRecursiveSummary <snapshot_file> <starting_node> <max_depth>
        max_depth: levels that are printed, 0 for all of them; all are counted
 `;
-/** The first number that a file of `ncdu` gives to an entry. */
+/** The first inode number in the `ncdu` output. */
 const INO_FIRST = 1001;
 const HEX_DIGITS = 14;
 
@@ -37,7 +37,7 @@ export function runSnapshotToolkit(args: readonly string[]): void {
   for (const line of lines) process.stdout.write(line);
 }
 
-/** The last zxid comes from the file name or the tree, regardless of the end of the file. */
+/** The last zxid comes from the file name or the tree, not from the file's trailer. */
 function* details({ tree, sessions, name }: SnapshotFile, showsData: boolean): Generator<string> {
   const { nodes } = tree;
   let last = zxidOfSnapshotName(name);
@@ -55,7 +55,7 @@ function* details({ tree, sessions, name }: SnapshotFile, showsData: boolean): G
   yield `----\nLast zxid: 0x${zxidToHex(last)}\n`;
 }
 
-/** Znodes before their children. */
+/** Yields each znode before its children. */
 function* refsOf({ nodes }: DataTree): Generator<number> {
   const waiting = [nodes.root];
   for (let ref = waiting.pop(); ref !== undefined; ref = waiting.pop()) {
@@ -86,7 +86,7 @@ function znodeText(tree: DataTree, ref: number, showsData: boolean): string {
   );
 }
 
-/** For `ncdu -f`. */
+/** Formats the tree as JSON for `ncdu -f`. */
 function* json({ tree }: SnapshotFile): Generator<string> {
   const { nodes } = tree;
   yield `[1,0,{"progname":"SnapshotFormatter.java","progver":"0.01","timestamp":${Date.now()}}`;

@@ -133,7 +133,7 @@ async function recover(
   say(`Recovery file ${target} has been written with ${fixedCount} fixed CRC error(s)`);
 }
 
-/** `y`, `n` or `a`; the end of the input is a yes, as with Java's toolkit. */
+/** Prompts for `y`, `n` or `a`. End of input means yes, as in Apache's toolkit. */
 async function ask(text: string, answers: AsyncIterator<string>): Promise<string> {
   say(`CRC ERROR - ${text}`);
   for (;;) {

@@ -27,7 +27,7 @@ import { escapeJute } from '../shell/acl-commands.ts';
 
 const DATE = new Intl.DateTimeFormat(undefined, { dateStyle: 'short', timeStyle: 'long' });
 
-/** Without a line feed at its end; an ACL has one inside. */
+/** The text has no trailing newline, but contains one if the transaction has an ACL. */
 export function txnText(payload: Uint8Array): string {
   const r = new JuteReader(payload.length).reset(payload, 0, payload.length);
   const { clientHi, clientLo, cxid, zxid, timeMs, type } = readTxnHeader(r);

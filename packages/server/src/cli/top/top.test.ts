@@ -26,7 +26,7 @@ function report(path: string | null, requests: number, replyBytes = 0): Activity
   };
 }
 
-/** Closes without an answer after any other word, as both servers do. */
+/** The fake member closes the connection on any other word, as Zabra and Apache do. */
 async function ask(test: TestContext, answers: Record<string, string>): Promise<MemberActivity> {
   const server = net.createServer((socket) => {
     socket.once('data', (word) => socket.end(answers[word.toString()] ?? ''));

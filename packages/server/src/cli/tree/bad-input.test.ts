@@ -33,7 +33,7 @@ after(async () => {
   fs.rmSync(home, { recursive: true });
 });
 
-/** Its code and the one line that it says. */
+/** Runs the command, and returns its exit code and its single line of output. */
 async function run(...args: readonly string[]): Promise<string> {
   const places = args.map((word) => word.replace('HERE', servers.connectString));
   const program = runZabra('tree', ...places);

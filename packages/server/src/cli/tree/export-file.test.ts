@@ -7,7 +7,7 @@ import { exportTree, readExport } from '../../subtree/export-file.ts';
 import { diff } from './reading.ts';
 import { contentsOf, type Facts, PlainTree } from '../../subtree/trees.test-kit.ts';
 
-/** One for all exports, since each listens for signals. */
+/** Shared by all exports, because each Progress installs signal handlers. */
 const progress = new Progress('Wrote');
 
 async function textOf(tree: PlainTree): Promise<string> {

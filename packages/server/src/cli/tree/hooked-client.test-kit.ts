@@ -4,7 +4,7 @@ import type { ZooKeeperClient } from '@zabra/client';
 
 const REQUESTS = /^(?:multi|multiRead|create|delete|setData|setACL|get\w+|exists|sync)$/;
 
-/** Calls `hook` before and after each request; what it throws ends the command like a kill. */
+/** Calls `hook` before and after each request. The hook can throw to simulate a kill. */
 export function hookedClient(client: ZooKeeperClient, hook: () => Promise<void>): ZooKeeperClient {
   return new Proxy(client, {
     get(target, name) {

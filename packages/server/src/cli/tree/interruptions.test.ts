@@ -207,7 +207,7 @@ for (const command of ['cp', 'mv', 'mv --mirror'] as const) {
         await writing;
       }
       await client.sync();
-      // Where a moved znode was created anew, the operator takes the newer data.
+      // If a moved znode was recreated, resolve the conflict by keeping the newer data.
       for (let isOver = (await client.exists(from)) === null; !isOver; ) {
         isOver = await run(client).then(
           () => true,

@@ -18,9 +18,9 @@ import { everyChild, walk } from '../../subtree/walk.ts';
 import { pathAt, type Subtree, type Znode } from '../../subtree/znode.ts';
 
 /**
- * A znode created after deleting began may have replaced one that has already moved. If it is empty
- * and open, like the parents that clients create, the target keeps its data and ACL. An ACL that
- * protects the new znode is never dropped.
+ * A source znode created after deletion began may have replaced one that has already moved. If it
+ * is empty and has an open ACL, like the parents that clients create, the target keeps its data and
+ * ACL. An ACL that protects the new znode is never dropped.
  */
 export function sparingCopies(
   { tree, root }: Subtree,
@@ -55,7 +55,7 @@ function isEmpty({ data, version }: Znode): boolean {
   return (data?.length ?? 0) === 0 && version === 0;
 }
 
-/** A source without data below it may be only the parents that clients recreate after a move. */
+/** Refuses to mirror a source without data: it may be only parents recreated after a move. */
 export async function refuseEmptying(from: Subtree, to: Subtree): Promise<void> {
   for await (const { found } of walk([from], everyChild)) {
     const znode = lasting(found[0]);
@@ -72,8 +72,9 @@ export async function refuseEmptying(from: Subtree, to: Subtree): Promise<void> 
 }
 
 /**
- * An empty source znode may be a parent that a client has recreated, or a part of an unfinished
- * copy, which has the ACL of those `users` or an open one. The target then has the only original.
+ * Refuses to overwrite the only copy of a znode with an empty placeholder. A placeholder is a
+ * parent that a client has recreated, or part of an unfinished copy. Its ACL is open or belongs to
+ * `users`.
  */
 export function refuseErasing(
   path: string,

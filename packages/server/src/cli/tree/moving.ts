@@ -156,7 +156,7 @@ async function refuseUnmovable(source: Subtree, { signal }: Progress): Promise<v
   }
 }
 
-/** What is copied there may be deleted again, or may overwrite what has not moved yet. */
+/** Refuses a target that is being moved: the copy could be deleted, or overwrite unmoved data. */
 async function refuseMovingTarget({ tree, root }: Target): Promise<void> {
   await tree.client.sync();
   await refuseMovingAncestor({ tree, root: pathAt(root, `/${MOVING_NAME}`) }).catch(
@@ -191,7 +191,10 @@ async function refuseOtherTarget(from: Target, marker: string, to: Target): Prom
   throw new Error(`Cannot move "${from.root}": ${reason}. ${remedy}`);
 }
 
-/** An earlier move may have deleted without a marker. The transaction fails either way. */
+/**
+ * Requires permission to create the marker, or an earlier move may have deleted znodes without one.
+ * The probe creates the marker twice in one multi, so it always fails and changes nothing.
+ */
 async function refuseUnmarkable({ tree, root }: Target, marker: string): Promise<void> {
   const create = { op: 'create', path: marker } as const;
   const error = await tree.client.multi([create, create]).catch((reason: unknown) => reason);

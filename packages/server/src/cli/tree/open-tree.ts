@@ -32,7 +32,7 @@ export async function openSubtree(
   return { tree: await openLive(place, flags, readsAcls), root: place.path };
 }
 
-/** For an argument that names a file, or a path within one. */
+/** Converts `FILE` or `FILE:/path` to a location. */
 export function placeOfFile(text: string): string {
   return text.includes(':/') && !fs.existsSync(text) ? text : `${text}:/`;
 }

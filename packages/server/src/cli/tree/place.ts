@@ -21,7 +21,7 @@ export interface Place {
 }
 
 const SERVERS_DEFAULT = '127.0.0.1:2181';
-/** A time of day in a file's name has two digits after its colon. */
+/** Requires a port of three or more digits, so that a time in a file name does not match. */
 const ADDRESS = /^[^/]+:\d{3,5}(?:[,/]|$)/;
 
 /** Throws if the location is invalid. */
@@ -40,7 +40,7 @@ export function isExistingFile(text: string): boolean {
   throw new Error(`Cannot use "${text}": it is both an address and a file here. ${remedy}`);
 }
 
-/** Throws for a name that shows that the arguments were confused. */
+/** Throws if the output name suggests that the user mixed up the arguments. */
 export function checkOutputName(name: string, isSnapshot: boolean): void {
   const refuse = (reason: string): never => {
     throw new Error(`Cannot write "${name}": ${reason}`);

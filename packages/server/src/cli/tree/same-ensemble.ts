@@ -27,7 +27,7 @@ export async function isSameEnsemble(
     await first.sync();
     return (await first.exists(probe)) !== null;
   } catch (error) {
-    // Only a znode that exists can refuse.
+    // NOAUTH implies that the znode exists.
     if (hasCode(error, 'NOAUTH')) return true;
     throw error;
   } finally {

@@ -31,7 +31,7 @@ const silent = (): void => {};
 let count = 0;
 const fresh = (): string => `/t${++count}`;
 
-/** Ends after so many changes, as a kill would. */
+/** Fails after a given number of changes, to simulate a kill. */
 class BrittleWriter extends TreeWriter {
   #left: number;
 

@@ -95,8 +95,8 @@ export async function copy(
 }
 
 /**
- * Rejects within a partly moved subtree. The returned check rejects if a move has overtaken the
- * reader.
+ * Rejects if the source is inside a partly moved subtree. Returns a check to run after reading,
+ * which rejects if a move has started or removed the source meanwhile.
  */
 export async function guardAgainstMoves(source: Subtree): Promise<() => Promise<void>> {
   const { tree, root } = source;
@@ -107,7 +107,7 @@ export async function guardAgainstMoves(source: Subtree): Promise<() => Promise<
   const look = async () => {
     await refuseMovingAncestor(source);
     const marker = await tree.client.exists(pathAt(root, `/${MOVING_NAME}`));
-    // One that this session may not read is reported by the reader.
+    // Ignore NOAUTH here; the caller reports an unreadable root when it reads the tree.
     const stat = await tree.client.exists(root).catch((error: unknown) => {
       if (!hasCode(error, 'NOAUTH')) throw error;
     });
@@ -189,7 +189,7 @@ async function checkSource(from: Subtree, to: Target): Promise<void> {
   }
 }
 
-/** A move deletes its marker together with its root, so the markers are looked for first. */
+/** Checks the markers before the znodes, because a move deletes its marker with its root. */
 async function confirm(source: Target, znodes: readonly ReadZnode[]): Promise<void> {
   const { client } = source.tree;
   await refuseMovingAncestor(source);

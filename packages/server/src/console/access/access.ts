@@ -21,7 +21,7 @@ export interface Standing {
   readonly isAdmin: boolean;
   /** The name of a digest login, or null. */
   readonly digestUser: string | null;
-  /** What the server knows about the session. */
+  /** The session's identities, as reported by the server. */
   readonly identities: readonly { readonly authScheme: string; readonly user: string }[];
 }
 
@@ -61,8 +61,8 @@ export class Access {
   }
 
   /**
-   * Decides on an ACL that the server has returned to this session. The server may have hidden the
-   * password hashes. Its own check then stands, unless it could have admitted the console.
+   * Evaluates an ACL that the server has returned to this session. If the password hashes are
+   * hidden, relies on the server's check, unless the console's own identity could have passed it.
    */
   permits(acl: readonly Acl[], wanted: number): boolean {
     if (isGranted(this.grants, acl, wanted)) return true;

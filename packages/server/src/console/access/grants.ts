@@ -14,7 +14,7 @@ export interface Grants {
   readonly ids: readonly string[];
 }
 
-/** The servers do not say which of these they use for digests. */
+/** The servers do not report which of these digest algorithms they use. */
 const ALGORITHMS = ['sha1', 'sha256', 'sha384', 'sha512', 'sha3-256', 'sha3-384', 'sha3-512'];
 
 export function digestIds(user: string, password: string): string[] {

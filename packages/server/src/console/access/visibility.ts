@@ -22,8 +22,8 @@ export class Visibility {
   }
 
   /**
-   * For a path that a server printed. A missing parent hides it, because its ACL is unknown. So do
-   * escapes and truncation, after which the text no longer identifies the znode.
+   * Whether a path that a server printed is visible. It is hidden if a parent is missing, since the
+   * ACL is then unknown, or if it is escaped or truncated, since it then identifies no znode.
    */
   async showsReported(path: string): Promise<boolean> {
     if (validatePath(path) !== null || /\\|\.\.\.\[truncated\]/.test(path)) return false;
@@ -35,9 +35,9 @@ export class Visibility {
   }
 
   /**
-   * For a path below one that the visitor named, whose ACLs in the history were already checked.
-   * `marks` has the znodes that exist at the end of the history. If the `aclMark` of one has
-   * changed since, it may have been unreadable for a while.
+   * Whether a path below the requested `root` is visible. Its past ACLs must already be checked.
+   * `marks` has the `aclMark` of each znode that exists at the end of the history. If a mark has
+   * changed since, that znode may have been unreadable for a while, so the path is hidden.
    */
   async showsHistoric(
     path: string,

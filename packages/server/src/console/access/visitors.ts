@@ -24,7 +24,7 @@ interface Visitor {
   /** The login, and not the console's certificate, makes the session a super user. */
   readonly isSuper: boolean;
   usedMs: number;
-  /** When a request first found the client without a server; absent while it has one. */
+  /** When a request first found the client disconnected; absent while it is connected. */
   unreachableSinceMs?: number | undefined;
 }
 
@@ -32,7 +32,7 @@ interface Visitor {
 const SIGNED_IN_MAX = 32;
 const IDLE_MS_MAX = 30 * 60_000;
 const CONNECT_MS_MAX = 4000;
-/** Servers refuse a client that has seen a later zxid, so after a data loss it must be replaced. */
+/** The client is then replaced: after data loss, servers refuse one that saw a later zxid. */
 const UNREACHABLE_MS_MAX = 30_000;
 const ANONYMOUS = '';
 const ENDED: readonly string[] = ['CLOSED', 'AUTH_FAILED', 'EXPIRED'];
@@ -83,7 +83,7 @@ export class Visitors {
     if (key !== ANONYMOUS) void this.#close(key);
   }
 
-  /** As `scheme:user`, or null. Needs no server. */
+  /** The visitor's login as `scheme:user`, or null. Does not contact a server. */
   userOf(key: string): string | null {
     const login = key === ANONYMOUS ? null : this.#visitor(key).login;
     return login === null ? null : `${login.scheme}:${login.user}`;

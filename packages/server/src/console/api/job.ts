@@ -31,7 +31,7 @@ export class Job implements WorkProgress {
     this.#report(text());
   }
 
-  /** For writes, which a closed tab or a proxy's timeout must not leave half done. */
+  /** A job that cannot be cancelled, so that a closed tab or proxy timeout cannot abort writes. */
   uninterruptible(): Job {
     return new Job(new AbortController().signal, this.#report);
   }

@@ -118,7 +118,7 @@ export interface TimelineEvent {
   readonly member: string;
   readonly level: 'info' | 'warn' | 'error';
   readonly text: string;
-  /** The member recorded it. Otherwise the console noticed it between two polls. */
+  /** True if the member recorded the event; false if the console detected it by polling. */
   readonly isReported: boolean;
 }
 
@@ -148,7 +148,7 @@ export interface SessionRow extends Connection {
 
 export interface PathList {
   readonly paths: readonly string[];
-  /** Includes those that are not listed. */
+  /** The total, including entries that are not listed. */
   readonly count: number;
   readonly note: string | null;
 }
@@ -164,7 +164,7 @@ export interface Contender {
 export interface Lock {
   readonly path: string;
   readonly count: number;
-  /** The first ones, in order. */
+  /** The first contenders, in order. */
   readonly contenders: readonly Contender[];
 }
 
@@ -226,7 +226,7 @@ export interface ConsoleInfo {
 
 type Nothing = Record<string, never>;
 type At<More = unknown> = { readonly path: string } & More;
-/** The znode that the visitor saw. A change of any other version is refused. */
+/** The znode version that the visitor saw. A write is refused if the znode has changed since. */
 type Seen = { readonly czxid: string; readonly version: number };
 type Copying = { readonly isDryRun: boolean };
 type Login = { readonly scheme: string; readonly user: string; readonly password: string };

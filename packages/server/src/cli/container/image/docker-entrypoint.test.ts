@@ -27,7 +27,7 @@ function variables(more: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv {
 describe('docker-entrypoint.sh', () => {
   it('writes the configuration, execs the server and exits with its code', async () => {
     const given = variables({ ZOO_4LW_COMMANDS_WHITELIST: 'ruok' });
-    // By its path: the one named in the path of an image is another word for it.
+    // Use the full path: with the bare name, root would switch to the user `zookeeper`.
     const script = new URL('../../../../../../bin/zkServer.sh', import.meta.url).pathname;
     const program = fixture.run('docker-entrypoint.sh', [script, 'start-foreground'], given);
     await waitForWord(fixture.port, 'ruok', /^imok$/);

@@ -12,7 +12,7 @@ import { type ImageConfig, imageConfig } from './image-config.ts';
 const GIB = 1024 ** 3;
 const HOST = { short: 'box', domain: '' };
 
-/** As docker-library's image writes it, without any variable of the user. */
+/** The zoo.cfg that docker-library's image writes if the user sets no variables. */
 const DEFAULT = `dataDir=/data
 dataLogDir=/datalog
 tickTime=2000
@@ -30,7 +30,7 @@ function configOf(variables: Variables, hostName = HOST): ImageConfig {
   return imageConfig(variables, hostName, 8 * GIB);
 }
 
-/** Lines that the variables add, then those that they take away. */
+/** The zoo.cfg lines that the variables add, followed by those that they remove. */
 function changes(variables: Variables): readonly string[] {
   const old = DEFAULT.trimEnd().split('\n');
   const now = configOf(variables).zooCfg.trimEnd().split('\n');

@@ -49,7 +49,7 @@ export function imageConfig(environment: Variables, hostName: HostName, memoryLi
     confDir,
     dataDir: main.get('dataDir') ?? '',
     zooCfg: `${lines.join('\n')}\n`,
-    /** Empty for none. */
+    /** The text of the JAAS file; empty if there is none. */
     jaas,
     id,
     /** For SERVER_JVMFLAGS. */
@@ -111,7 +111,7 @@ const ID_MAX = 255;
 const REPLICAS_MAX = 255;
 
 /**
- * Lines of zoo.cfg, and which of them this server is, in the forms of the three images:
+ * Returns the server lines of zoo.cfg and this server's ID. Accepts the variables of these images:
  *
  *   docker-library   ZOO_SERVERS="server.1=a:2888:3888;2181 server.2=..."   ZOO_MY_ID
  *   bitnami          ZOO_SERVERS="a:2888:3888::1,b:2888:3888::2"            ZOO_SERVER_ID

@@ -40,7 +40,7 @@ export const MAIN_LINES: readonly Line[] = [
   ['admin.enableServer', 'true', 'ZOO_ENABLE_ADMIN_SERVER', 'ZOO_ADMINSERVER_ENABLED'],
 ];
 
-/** Written when one of the names is set. */
+/** Lines that are written only if one of their variables is set. */
 export const MORE_LINES: readonly Line[] = [
   ['snapCount', '', 'ZOO_SNAPCOUNT', 'ZOOKEEPER_SNAP_COUNT'],
   ['preAllocSize', '', 'ZOO_PRE_ALLOC_SIZE', 'ZOOKEEPER_PRE_ALLOC_SIZE'],

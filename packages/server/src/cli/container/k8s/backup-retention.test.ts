@@ -9,7 +9,7 @@ import { describeBackup, type NewBackup, sortOutBackups } from './backup-retenti
 
 const noonOf = (day: number): number => Date.UTC(2026, 0, day, 12);
 
-/** Taken in the evening of `day`. `createdDays` are those of its znodes. */
+/** A backup from the evening of `day`, whose znodes were created on `createdDays`. */
 function backup(day: number, zxid: number, createdDays: number[], source = ''): NewBackup {
   const times = createdDays.map(noonOf);
   return {

@@ -12,7 +12,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { DataTree } from '../../../tree/data-tree.ts';
 
-/** Names the ensemble. */
+/** Contains the name of the ensemble that was backed up. */
 const SOURCE_FILE = 'source';
 /** Contains `lastMs` of the backup's `CreationTimes`. */
 const LAST_CREATED_FILE = 'last-created';
@@ -48,8 +48,8 @@ export function describeBackup(directory: string, { source, created }: NewBackup
 }
 
 /**
- * Returns the backups of the same source that exceed `keep`, and those that are exempt because the
- * new backup does not continue them. The new backup stays even if the clock was set back.
+ * Among backups of the same source, returns those beyond `keep`, and those exempt from deletion
+ * because of possible data loss. The new backup is kept even if the clock was set back.
  */
 export function sortOutBackups(
   directory: string,
@@ -63,7 +63,7 @@ export function sortOutBackups(
     .filter((name) => (readIn(directory, name, SOURCE_FILE) ?? '') === newest.source)
     .sort()
     .reverse();
-  // The zxid alone is no proof: an ensemble that has started over can overtake the old one.
+  // Comparing zxids is not enough: an ensemble that restarted empty can pass its old zxid.
   const isContinued = (name: string): boolean => {
     const lastMs = lastCreatedMs(directory, name);
     const sharesZnodes = lastMs === 0 || newest.created.firstMs <= lastMs;
@@ -77,7 +77,7 @@ function zxidOf(name: string): bigint {
   return BigInt(NAME.exec(name)?.[7] ?? 0);
 }
 
-/** For a backup that does not record it, as those of earlier releases, the time in its name. */
+/** Falls back to the time in the backup's name, because earlier releases did not write the file. */
 function lastCreatedMs(directory: string, name: string): number {
   const text = readIn(directory, name, LAST_CREATED_FILE) ?? '';
   if (/^\d+\n$/.test(text)) return Number(text);

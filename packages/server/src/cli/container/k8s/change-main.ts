@@ -32,7 +32,7 @@ export type ScaleFlags = Omit<ChangeFlags, 'server'> &
   };
 export type BackupFlags = ChangeFlags & Omit<BackupOptions, 'servers'>;
 
-/** A new attempt then reports why the last one failed. */
+/** Limits each connection attempt, so that its failure is reported before the retry. */
 const CONNECT_MS_MAX = 10_000;
 
 export function runLeave(flags: LeaveFlags): Promise<void> {
@@ -115,7 +115,7 @@ async function withDeadline(
 
 function viewOptions(flags: ChangeFlags): ViewOptions {
   const login = adminLogin(flags.adminPasswordFile);
-  // Without a password the servers' ACLs decide.
+  // Without the super user's password, the request is subject to the normal ACL checks.
   const auth = login === null ? flags.auth : [...flags.auth, `digest:${login}`];
   return { ...flags, servers: flags.server, auth };
 }

@@ -27,7 +27,7 @@ export function leavingMembers(
   const leaves = (member: Member): boolean => {
     const ordinal = member.sid - firstId;
     if (ordinal < firstOrdinal + replicas || ordinal >= firstOrdinal + IDS_PER_SET) return false;
-    // A set with a high first ordinal reaches into the IDs of other sets, so the name decides.
+    // With a high first ordinal, the IDs overlap those of other sets, so check the pod name.
     const [pod = ''] = hostOf(member).split('.');
     return ordinal < IDS_PER_SET || pod.endsWith(`-${ordinal}`);
   };

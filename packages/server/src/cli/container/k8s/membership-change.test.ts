@@ -20,7 +20,7 @@ function configOf(...lines: readonly string[]): EnsembleConfig {
 
 class FakeEnsemble implements ChangingMembers {
   committed = configOf('server.1=zk-0:2888:3888:participant;2181');
-  /** What each attempt is refused with, the last one for ever; none is taken. */
+  /** The error for each attempt; the last one repeats. If empty, attempts succeed. */
   readonly refusals: ZooKeeperErrorCode[];
   zxid = 9;
   attemptCount = 0;
@@ -81,7 +81,7 @@ describe('join', () => {
     const passing = new FakeEnsemble('RECONFIGINPROGRESS', 'CONNECTIONLOSS', 'BADVERSION');
     const { error } = await run(60_000, async (deadline, say) => {
       const joined = join(passing, { deadline, say, dryRun: false, line: LINE });
-      // What the lost answer was about came into force.
+      // The reconfiguration commits although its reply was lost.
       setTimeout(() => (passing.committed = configOf(LINE)), 300);
       await joined;
     });

@@ -11,7 +11,7 @@ import { dataDirectories } from '../../../config/data-directories.ts';
 import { parseProperties } from '../../../config/properties-file.ts';
 import { isSegmentName } from '../../../log/file-names.ts';
 
-/** `last` is the text of the zoo.cfg of the last start. Throws a ConfigError. */
+/** `last` is the zoo.cfg text from the previous start. Throws a ConfigError. */
 export function refuseMovedLog(last: string, base: string): void {
   const directoriesOf = (text: string) => {
     const properties = parseProperties(text);

@@ -22,9 +22,9 @@ export interface PodPlan {
   readonly memberSet: string;
   /** How many members the ensemble begins with. */
   readonly memberCount: number;
-  /** `.spec.ordinals.start` of their set. */
+  /** `.spec.ordinals.start` of the initial members' StatefulSet. */
   readonly firstOrdinal: number;
-  /** Id of ordinal 0 of this pod's set. */
+  /** The server ID of ordinal 0 in this pod's StatefulSet. */
   readonly firstId: number;
   readonly role: 'participant' | 'observer';
   /** 0: there is no plain client port. */
@@ -42,7 +42,7 @@ export interface PodFlags extends Omit<PodPlan, 'name' | 'domain' | 'memberCount
 
 /** A server ID is one byte of a session ID, and 255 marks TTL znodes. */
 const ID_MAX = 254;
-/** Keeps the ensemble's last list for a pod that is not in it. */
+/** Records the path of the latest dynamic configuration if that does not list this pod. */
 export const FORMER_KEY = 'zabra.formerConfigFile';
 
 /** Missing values come from the host name. Throws a ConfigError if it is not a pod's name. */
@@ -77,8 +77,8 @@ export function podIdentity({ name, firstId }: PodPlan): {
 }
 
 /**
- * The whole zoo.cfg. `base` is the operator's part; `listed` is the file that the ensemble wrote
- * last on this volume, with its text, or null.
+ * Builds the complete zoo.cfg. `base` is the operator's part. `listed` is the latest dynamic
+ * configuration file on this volume, or null.
  */
 export function podZooCfg(
   base: string,
@@ -96,7 +96,7 @@ export function podZooCfg(
   const head = rest === '' || rest.endsWith('\n') ? rest : `${rest}\n`;
   const members = listed === null ? firstMembers(plan) : membersIn(listed);
   const own = members.find((line) => line.startsWith(`server.${id}=`));
-  // The list keeps the ports that members had when they joined.
+  // The member list may still contain plain ports from when the members joined.
   const lines = plan.clientPort === 0 ? ['zabra.secureOnly=true'] : [];
   if (listed !== null && own !== undefined) {
     if (plan.clientPort !== 0 && !own.includes(';')) lines.push(`clientPort=${plan.clientPort}`);
@@ -130,7 +130,7 @@ export type SetPlan = Pick<
   'domain' | 'firstOrdinal' | 'clientPort' | 'quorumPort' | 'electionPort'
 >;
 
-/** The line of a pod of that set. `index` counts from its first ordinal. */
+/** The server line of a pod in `set`. `index` counts from the set's first ordinal. */
 export function voterLine(plan: SetPlan, set: string, index: number): string {
   const ordinal = plan.firstOrdinal + index;
   return lineOf(plan, ordinal + 1, `${set}-${ordinal}`, 'participant');

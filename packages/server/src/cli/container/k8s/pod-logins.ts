@@ -10,7 +10,7 @@ import { logins } from '../image/image-logins.ts';
 import { ImageVariables } from '../image/image-variables.ts';
 import type { Variables } from '../pod/pod-options.ts';
 
-/** The chart names it in CLIENT_JVMFLAGS, for commands that an operator runs in a pod. */
+/** The chart sets this path in CLIENT_JVMFLAGS, for commands that an operator runs in a pod. */
 const JAAS_FILE = '/tmp/zabra-jaas.conf';
 
 /** The shared zoo.cfg with the keys that the logins need, unless it sets them. */

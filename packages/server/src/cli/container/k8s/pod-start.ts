@@ -22,13 +22,13 @@ import { adminLogin, superDigestFlags } from './super-user.ts';
 
 export interface PodStart {
   readonly plan: PodPlan;
-  /** The operator's part of zoo.cfg: a file, or a directory of which all `*.cfg` count. */
+  /** The operator's part of zoo.cfg: a file, or a directory of `*.cfg` files. */
   readonly config: string;
-  /** Directory on the volume; `conf` is made in it. */
+  /** The directory on the volume in which `conf` is created. */
   readonly home: string;
-  /** File with the password of `super`, empty: there is none. */
+  /** The file with the password of `super`; empty for none. */
   readonly adminPasswordFile: string;
-  /** Variables that may have flags of the server. */
+  /** Environment variables, which may contain server flags. */
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly memoryLimitBytes: number;
 }
@@ -57,7 +57,7 @@ export function preparePod(start: PodStart): string[] {
   return [...superDigestFlags(login, base, environment), zooCfg];
 }
 
-/** The member list that the ensemble left on this volume; null when it has not changed yet. */
+/** The dynamic configuration stored on this volume; null before the first reconfiguration. */
 function listedIn(zooCfg: string): { readonly file: string; readonly text: string } | null {
   if (!fs.existsSync(zooCfg)) return null;
   const properties = parseProperties(readConfigText(zooCfg));

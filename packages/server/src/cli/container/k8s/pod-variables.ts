@@ -17,7 +17,7 @@ export function withVariableLines(base: string, environment: Variables): string 
   refuseTls(variables);
   const lines = keyedLines(variables);
   if (lines.length === 0) return base;
-  // `base` has one character for each byte of its file.
+  // `base` was read as Latin-1, so convert the new lines to one character per byte too.
   const text = `${base}\n${Buffer.from(lines.join('\n')).toString('latin1')}\n`;
   const [before, after] = [parseProperties(base), parseProperties(text)];
   for (const key of ['dataDir', 'dataLogDir']) {

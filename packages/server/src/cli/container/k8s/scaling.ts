@@ -23,11 +23,11 @@ type View = Pick<EnsembleView, 'config' | 'states' | 'reconfigure' | 'close'>;
 
 export interface Cluster {
   open(): Promise<View>;
-  /** A headless service has a name for each pod that has an address. */
+  /** Looks up a pod in DNS. A headless service publishes each pod that has an address. */
   resolves(host: string): Promise<boolean>;
 }
 
-/** How many pods above the new size are looked for. */
+/** How many ordinals beyond the new size are checked for surplus pods. */
 const SURPLUS_MAX = 16;
 
 export function hostOfPod(
@@ -37,7 +37,7 @@ export function hostOfPod(
   return `${set}-${firstOrdinal + index}.${domain}`;
 }
 
-/** Pods may restart and get their passwords meanwhile, so it retries until its deadline. */
+/** Retries until the deadline, because pods may restart and get their passwords meanwhile. */
 export async function scale(cluster: Cluster, options: ScaleOptions): Promise<void> {
   const { deadline, replicas, say } = options;
   if (replicas === 0)
@@ -83,7 +83,7 @@ async function attempt(cluster: Cluster, options: ScaleOptions): Promise<string>
   }
 }
 
-/** Only when all new pods follow: the even number of voters in between gains nothing. */
+/** Adds voters only once all new pods are following: stopping at an even count gains nothing. */
 async function addMissing(view: View, options: ScaleOptions): Promise<void> {
   const { set, replicas, firstOrdinal } = options;
   const { members } = await view.config();
@@ -98,7 +98,7 @@ async function addMissing(view: View, options: ScaleOptions): Promise<void> {
   for (const line of lines) await join(view, { ...options, dryRun: false, line });
 }
 
-/** The configuration alone does not show a listed pod that leads an ensemble of its own. */
+/** Detects a listed pod that leads a separate ensemble, which the configuration does not show. */
 async function refuseSplit(view: View, options: ScaleOptions): Promise<void> {
   const { set, replicas } = options;
   const lines = Array.from({ length: replicas }, (_, index) => voterLine(options, set, index));

@@ -39,7 +39,7 @@ export async function runStart(flags: StartFlags): Promise<void> {
   await runServer(args);
 }
 
-/** Null if the ConfigMap applies: it belongs to this revision, or it may correct this revision. */
+/** Returns null to use the ConfigMap: it matches this revision, or the pod's copy is invalid. */
 function prepareOwnRevision(start: PodStart): string[] | null {
   const text = revisionConfig(start.config, process.env['ZABRA_REVISION_CONFIG']);
   if (text === null) return null;

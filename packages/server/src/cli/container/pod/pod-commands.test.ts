@@ -76,7 +76,7 @@ describe('zookeeper-ready', () => {
   });
 });
 
-/** Listens, and never accepts: its process stands still. */
+/** A process that listens but is suspended, so it never accepts a connection. */
 const STOPPED = `require('node:net').createServer().listen(
   { host: '127.0.0.1', port: Number(process.argv[1]), backlog: 1 },
   () => process.stdout.write('listening', () => process.kill(process.pid, 'SIGSTOP')),
@@ -88,7 +88,7 @@ describe('zookeeper-ready, with a suspended server', () => {
     const sockets: net.Socket[] = [];
     try {
       await once(server.stdout, 'data');
-      // Those that fit into its queue are connected, the next one is not.
+      // Fill the listen backlog, so that the next connection attempt hangs.
       for (let isFull = false; !isFull; ) {
         const socket = net.connect(fixture.port, '127.0.0.1').on('error', () => {});
         sockets.push(socket);

@@ -25,7 +25,7 @@ function written(flags: readonly string[]): string {
   return Object.values(podFiles(settings, identity, settings.heap)).join('');
 }
 
-/** Lines of `after` that are not in `before`, then those that went. */
+/** The added lines, followed by the removed lines. */
 function difference(before: string, after: string): readonly string[] {
   const old = before.split('\n');
   const now = after.split('\n');
@@ -33,7 +33,7 @@ function difference(before: string, after: string): readonly string[] {
   return [...now.filter((line) => !old.includes(line)), ...gone];
 }
 
-/** Each flag, alone, and what it changes in the files of a single server with no flags. */
+/** The changes that each flag makes to the default files of a single server. */
 const FLAGS: readonly [flag: string, changes: readonly string[]][] = [
   [
     '--servers=2',

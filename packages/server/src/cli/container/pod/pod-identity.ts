@@ -15,7 +15,7 @@ export interface PodIdentity {
   readonly id: number;
   /** Full names of the servers, by id. */
   readonly hosts: readonly string[];
-  /** Server id of the first of them. */
+  /** The server ID of `hosts[0]`. */
   readonly firstId: number;
 }
 
@@ -27,7 +27,7 @@ export interface HostName {
 }
 
 const ORDINAL_MAX = 254;
-/** `.spec.ordinals.start` of the set whose pods are the members; 0 without it. */
+/** Holds `.spec.ordinals.start` of the members' StatefulSet; the default is 0. */
 export const FIRST_ORDINAL_VARIABLE = 'ZABRA_FIRST_ORDINAL';
 
 /** Throws a ConfigError if the text is not an ordinal. */

@@ -190,7 +190,7 @@ export function ensembleHosts({ ZK_ENSEMBLE = '' }: Variables): readonly string[
   return ZK_ENSEMBLE.split(';').filter((host) => host !== '');
 }
 
-/** `ZK_REPLICAS=3`, `MY_ID=1` and so on, as the original prints them. */
+/** `ZK_REPLICAS=3`, `MY_ID=1` and so on, as the tutorial's `zkGenConfig.sh` prints them. */
 export function printedVariables(settings: PodSettings, id: number): string {
   const rows = Object.entries(POD_OPTIONS).flatMap(([key, { variable }]) => {
     return variable === '' ? [] : [`${variable}=${settings[key as keyof PodSettings]}\n`];

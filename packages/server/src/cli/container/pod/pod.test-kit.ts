@@ -26,7 +26,7 @@ export class PodFixture {
     return new PodFixture(await freePort());
   }
 
-  /** A `hostname` of our own comes first in the path of what is started. */
+  /** Sets the host name for child processes, with a fake `hostname` first on their PATH. */
   callMachine(short: string): void {
     fs.mkdirSync(this.at('path'), { recursive: true });
     const script = `#!/bin/sh\nif [ "$1" = -d ]; then echo ${DOMAIN}; else echo '${short}'; fi\n`;

@@ -14,7 +14,7 @@ beforeEach(async () => {
 });
 afterEach(() => fixture.close());
 
-/** The lines that the tutorial's `kubectl logs` is about. */
+/** The log line format that the tutorial shows for `kubectl logs`. */
 const LINE = new RegExp(
   '^\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d,\\d{3} \\[myid:\\d*\\] - ' +
     '(TRACE|DEBUG|INFO |WARN |ERROR|FATAL) \\[.+:[A-Za-z$]+@\\d+\\] - .*$',
@@ -55,7 +55,7 @@ describe('start-zookeeper', () => {
     await waitForWord(fixture.port, 'ruok', /^imok$/);
     const { pid } = childOf(program.process.pid);
     process.kill(pid, 'SIGSTOP');
-    // Another script with job control and a child that is stopped later has heard of that by then.
+    // Give the script time to notice: wait until a second shell has seen its own child stop.
     const other = spawn('bash', ['-c', 'set -m; sleep 60 & kill -STOP $!; wait $!']);
     assert.deepEqual(await once(other, 'exit'), [147, null]);
     process.kill(pid, 'SIGCONT');
@@ -117,7 +117,7 @@ describe('start-zookeeper', () => {
   });
 });
 
-/** Everything below the directory: names and texts. */
+/** The names and contents of all files below the fixture's directory. */
 function contents(): string {
   const names = fs.readdirSync(fixture.root, { recursive: true }).map(String).toSorted();
   const files = names.filter((name) => fs.statSync(fixture.at(name)).isFile());
