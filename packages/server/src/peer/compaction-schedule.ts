@@ -59,7 +59,7 @@ export class CompactionSchedule {
     if (step !== 'done') return;
     this.#running = null;
     this.#nextPassMs = this.#server.nowMs() + PAUSE_MS;
-    // Records that were deleted during the pass are worth another one.
+    // Gaps from records that were deleted during this pass count towards the next pass.
     this.#leftBytes = store === current ? Math.min(pass.keptBytes, store.freeBytes) : 0;
     this.#server.headroom.measure();
   }

@@ -62,7 +62,7 @@ export function followerOf(changes: Partial<PeerConfig> = {}): [MemberFixture, F
   return [fixture, link];
 }
 
-/** Has the follower take that configuration, committed under 1:1, with the leader that follows. */
+/** Commits the configuration on the follower at zxid 1:1, and names the next leader. */
 export function change(
   fixture: MemberFixture,
   link: FixtureLink,

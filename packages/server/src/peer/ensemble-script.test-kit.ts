@@ -30,7 +30,7 @@ export function written(write: (w: JuteWriter) => void): Uint8Array {
   return w.toBytes();
 }
 
-/** A history as its leader made it: transactions of one session that creates znodes. */
+/** A simulated leader's history: the transactions of one session that creates znodes. */
 export class History {
   readonly state: ReplicatedState;
   readonly #epoch: number;
@@ -45,12 +45,12 @@ export class History {
     return makeZxid(this.#epoch, this.#counter);
   }
 
-  /** The next transaction, of session 1 of server 1, applied here. */
+  /** Creates and applies the next transaction, for session 1 of server 1. */
   next(opcode: number, body: Uint8Array): Uint8Array {
     return this.nextOf(SESSION_HI, 1, this.#counter + 1, opcode, body);
   }
 
-  /** `sessionError` is why the session is refused whatever it asks for. */
+  /** If `sessionError` is not OK, the request fails with that error, whatever its content. */
   nextOf(
     sessionHi: number,
     sessionLo: number,
@@ -94,10 +94,10 @@ export function createBody(path: string, flags = 0): Uint8Array {
   });
 }
 
-/** What an Apache leader says of itself. */
+/** The LEADERINFO payload of an Apache leader. */
 const LEADER_INFO = written((w) => w.int(0x10000));
 
-/** A follower of server 2 that has promised `epoch`. */
+/** Makes the member follow server 2 and accept `epoch`. */
 export function follow(
   fixture: MemberFixture,
   epoch: number,
@@ -112,7 +112,7 @@ export function follow(
   return link;
 }
 
-/** NEWLEADER and UPTODATE behind the history. */
+/** Completes synchronization by sending NEWLEADER and UPTODATE. */
 export function finish(fixture: MemberFixture, link: FixtureLink, epoch: number): void {
   link.say(PacketType.NEWLEADER, makeZxid(epoch, 0), new Uint8Array(0));
   fixture.run();
@@ -146,7 +146,7 @@ export function hello(fixture: MemberFixture, sid: number, acceptedEpoch: number
   return link;
 }
 
-/** The member leads, with server 1 behind it; returns that server's end. */
+/** Makes the member lead with server 1 as its follower. Returns server 1's end of the link. */
 export function lead(
   fixture: MemberFixture,
   learnerZxid: number,
@@ -167,7 +167,7 @@ export function lead(
   return link;
 }
 
-/** One more learner of the established leader of epoch 1, without history. */
+/** Joins another learner, with an empty history, to the established leader of epoch 1. */
 export function joinLate(fixture: MemberFixture, sid: number): FixtureLink {
   const link = hello(fixture, sid, 0);
   link.say(
@@ -181,7 +181,7 @@ export function joinLate(fixture: MemberFixture, sid: number): FixtureLink {
   return link;
 }
 
-/** A request that a learner forwards; session 0 is nobody's and always lives. */
+/** Forwards a request as a learner. Session 0 belongs to no client and never expires. */
 export function forward(
   link: FixtureLink,
   sessionHi: number,
@@ -205,7 +205,7 @@ export function forwardCreate(link: FixtureLink, path: string): void {
   forward(link, 0, 0, OpCode.create, createBody(path));
 }
 
-/** The vote on the wire is what a restart would find on the disk (I13, I14). */
+/** Asserts that the member's vote matches the state that a restart would load (I13, I14). */
 export function assertVotesAsDisk(fixture: MemberFixture, zxid: number): void {
   fixture.voter = () => null;
   fixture.until(() => fixture.peer.status().phase === 'election');

@@ -24,7 +24,7 @@ import {
   setDataBody,
 } from '../ops/state-fixture.test-kit.ts';
 
-/** World and anyone, as two strings. */
+/** The encoded strings `world` and `anyone`. */
 const ANYONE = '00000005776f726c6400000006616e796f6e65';
 const PATHS = ['/p'];
 const NO_PATHS: string[] = [];
@@ -56,7 +56,7 @@ const aclBody = setAclBody('/a', OPEN_ACL_UNSAFE);
 
 export const EMPTY_MULTI = multiBody([]);
 
-/** One connection asks for all of it in this order, and it succeeds. Body in hex, or a Stat. */
+/** Requests that succeed in this order on one connection. A reply is a hex body or a Stat. */
 export const SUCCESSES: readonly [opcode: number, body: Body, reply: string][] = [
   [OpCode.create, createBody('/a'), '000000022f61'],
   [OpCode.create2, createBody('/a/b'), '000000042f612f62 Stat'],
@@ -86,7 +86,7 @@ export const SUCCESSES: readonly [opcode: number, body: Body, reply: string][] =
   [OpCode.closeSession, NO_BODY, ''],
 ];
 
-/** What is refused on a tree with /a alone; none of it ends the connection. */
+/** Requests that fail on a tree with only /a. None of them closes the connection. */
 export const REFUSALS: readonly [opcode: number, body: Body, err: string][] = [
   [OpCode.create, createBody('/a'), 'NODEEXISTS'],
   [OpCode.create2, createBody('/no/b'), 'NONODE'],

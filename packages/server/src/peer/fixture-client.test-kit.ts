@@ -22,10 +22,10 @@ import {
 import { mayAnswer } from '../ops/operation-facts.test-kit.ts';
 import type { ClientConnection } from './clients/client-connection.ts';
 
-/** The fixture that the client lies in. */
+/** The fixture that hosts the client. */
 export interface ClientHost {
   run(): void;
-  /** The server reads bytes of that connection. */
+  /** Delivers bytes from the connection to the server. */
   onClientBytes(id: number, bytes: Uint8Array): void;
   /** The connection has ended. */
   onGone(client: FixtureClient): void;
@@ -39,7 +39,7 @@ export interface Reply {
   readonly body: Uint8Array;
 }
 
-/** What a ConnectRequest says, but for what the test leaves out. */
+/** The fields of a ConnectRequest. Omitted fields get defaults. */
 export interface Greeting {
   readonly lastZxidSeen?: number;
   readonly timeoutMs?: number;
@@ -51,13 +51,13 @@ export interface Greeting {
 export class FixtureClient {
   readonly connection: ClientConnection;
   readonly #fixture: ClientHost;
-  /** The operations that it has asked for under each xid. */
+  /** The opcodes that the client has sent with each xid. */
   readonly #asked = new Map<number, Set<number>>();
-  /** Sent and not read by the server. */
+  /** Bytes sent that the server has not read yet. */
   #sent: Uint8Array[] = [];
-  /** Received and not looked at. */
+  /** Bytes received that the test has not consumed yet. */
   #received: Uint8Array[] = [];
-  /** While false the network holds what the server writes. */
+  /** While false, the client does not read and the server's output backs up. */
   #isReading = true;
   #held: Uint8Array[] = [];
   /** How the server ended the connection. */
@@ -69,7 +69,7 @@ export class FixtureClient {
     this.connection = connection;
   }
 
-  /** Sends a ConnectRequest, runs the server, and returns what it answers, null for nothing. */
+  /** Sends a ConnectRequest, runs the server, and returns the response, or null if none came. */
   handshake(greeting: Greeting = {}): ConnectResponse | null {
     this.greet(greeting);
     this.#fixture.run();
@@ -93,7 +93,7 @@ export class FixtureClient {
     this.sendRaw(w.toBytes());
   }
 
-  /** The first frame as a ConnectResponse, taken; null when none came. */
+  /** Consumes the first frame as a ConnectResponse; null if none has arrived. */
   response(): ConnectResponse | null {
     const frame = this.frames()[0];
     return frame === undefined
@@ -156,7 +156,7 @@ export class FixtureClient {
     return frames;
   }
 
-  /** Everything that came since the last call, as it came. */
+  /** Returns the raw bytes received since the last call. */
   raw(): Uint8Array {
     const bytes = Uint8Array.from(Buffer.concat(this.#received));
     this.#received = [];
@@ -172,7 +172,7 @@ export class FixtureClient {
     });
   }
 
-  /** Xids of what came, in order. */
+  /** Returns the xids of the received replies, in order. */
   xids(): number[] {
     return this.replies().map(({ xid }) => xid);
   }
@@ -192,7 +192,7 @@ export class FixtureClient {
     if (!this.#isGone) this.#goAway();
   }
 
-  /** From the fixture: bytes reach the server while it reads; true when something happened. */
+  /** Called by the fixture. Delivers input if the server is reading; true on any progress. */
   deliver(): boolean {
     if (this.closed !== '') {
       this.#goAway();
@@ -205,7 +205,7 @@ export class FixtureClient {
     return true;
   }
 
-  /** From the fixture: the turn is over. True when the server has closed the connection. */
+  /** Called by the fixture after each turn. True if the server has closed the connection. */
   takeOutput(): boolean {
     const { connection } = this;
     if (this.closed !== '') return false;
@@ -222,7 +222,7 @@ export class FixtureClient {
     return connection.closeAfterFlush;
   }
 
-  /** Of what was sent as raw bytes nothing is known. */
+  /** Asserts that the operation may return `err`. Requests sent as raw bytes are not checked. */
   #checkRefusal(xid: number, err: number): void {
     const opcodes = [...(this.#asked.get(xid) ?? [])];
     const isKnown = opcodes.length === 0 || opcodes.some((opcode) => mayAnswer(opcode, err));

@@ -16,7 +16,7 @@ export const HASHES: Hashes = {
 export const START_MS = 1_000_000;
 export const WALL_START_MS = 1_767_225_600_000;
 
-/** As a plain `zoo.cfg` of a standalone server gives it, but for what the test changes. */
+/** The configuration of a plain standalone `zoo.cfg`, with the test's overrides. */
 export function configOf(changes: Partial<PeerConfig> = {}): PeerConfig {
   return {
     sid: 1,

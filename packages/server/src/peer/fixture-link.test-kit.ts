@@ -17,19 +17,19 @@ import {
 import type { Output } from './api/ready.ts';
 import type { Peer } from './peer.ts';
 
-/** Ends the body of a SNAP; its first letter does not come again in it. */
+/** Ends the body of a SNAP. Its first letter occurs only once in it. */
 const SIGNATURE = 'BenWasHere';
 
 export class FixtureLink implements QuorumPacketSink {
   readonly output: Output;
-  /** The server dialled it, and does not know yet that it is open. */
+  /** The server dialed this link and has not yet been notified that it is open. */
   isDialed = false;
-  /** Who ended it; empty while it is open. */
+  /** Which side closed the link; empty while it is open. */
   closed = '';
   readonly #peer: Peer;
   readonly #packets: QuorumPacketReader;
   #heard: QuorumPacket[] = [];
-  /** Letters of the signature seen last. */
+  /** How many letters of the signature have matched so far. */
   #signatureLetters = 0;
   #sent: Uint8Array[] = [];
 
@@ -49,17 +49,17 @@ export class FixtureLink implements QuorumPacketSink {
     this.#sent.push(bytes);
   }
 
-  /** What came since the last call. */
+  /** Returns the packets received since the last call. */
   packets(): QuorumPacket[] {
     return this.#heard.splice(0);
   }
 
-  /** The same as `TYPE zxid`. */
+  /** Like `packets`, but formats each packet as `TYPE zxid`. */
   heard(): string[] {
     return this.packets().map(({ type, zxid }) => `${packetName(type)} ${zxidToHex(zxid)}`);
   }
 
-  /** From the fixture: true when something reached the server. */
+  /** Called by the fixture. Returns true if anything was delivered to the server. */
   deliver(): boolean {
     if (this.closed !== '') return false;
     if (this.isDialed) {
@@ -74,7 +74,7 @@ export class FixtureLink implements QuorumPacketSink {
     return true;
   }
 
-  /** From the fixture: the turn is over. */
+  /** Called by the fixture after each turn. */
   takeOutput(): void {
     const { bytes, destroy, closeAfterFlush } = this.output;
     if (this.closed !== '') return;
@@ -94,7 +94,7 @@ export class FixtureLink implements QuorumPacketSink {
     if (type === PacketType.SNAP) this.#packets.enterRaw();
   }
 
-  /** The body of a SNAP, passed over. */
+  /** Skips the body of a SNAP. */
   onRaw(buffer: Uint8Array, start: number, end: number): number {
     for (let at = start; at < end; at++) {
       const isNext = buffer[at] === SIGNATURE.charCodeAt(this.#signatureLetters);

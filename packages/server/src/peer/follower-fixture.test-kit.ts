@@ -16,12 +16,12 @@ import type { FixtureClient } from './fixture-client.test-kit.ts';
 import type { FixtureLink } from './fixture-link.test-kit.ts';
 import { MemberFixture } from './member-fixture.test-kit.ts';
 
-/** A follower that serves, and its leader, which orders what is forwarded when it is told to. */
+/** A serving follower, and a simulated leader that orders forwarded requests on demand. */
 export class FollowerFixture {
   readonly fixture: MemberFixture;
   readonly link: FixtureLink;
   readonly history = new History(1);
-  /** Forwarded and not ordered. */
+  /** Forwarded requests that have not been ordered yet. */
   #requests: Uint8Array[] = [];
 
   constructor(changes: Partial<PeerConfig> = {}, leaderInfo?: Uint8Array) {
@@ -32,7 +32,7 @@ export class FollowerFixture {
     this.heard();
   }
 
-  /** What the leader got but for ACKs, in words; requests are kept until `order`. */
+  /** Describes the packets that the leader received, except ACKs. Keeps requests for `order`. */
   heard(): string[] {
     this.fixture.run();
     const packets = this.link.packets().filter(({ type }) => type !== PacketType.ACK);
@@ -78,7 +78,7 @@ export class FollowerFixture {
     this.fixture.run();
   }
 
-  /** The sessions that the answer to a PING names. */
+  /** Sends a PING and returns the sessions listed in the reply. */
   touches(): string[] {
     this.link.say(PacketType.PING, this.history.zxid);
     this.fixture.run();

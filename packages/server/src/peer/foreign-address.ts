@@ -8,7 +8,7 @@ import { isSameHost } from '@zabra/protocol';
 import { memberOf } from '../zab/ensemble-config.ts';
 import type { PeerConfig } from './api/peer-config.ts';
 
-/** The system's words for an address that no interface of the machine has. */
+/** The system error for an address that no local interface has. */
 const NOT_HERE = /EADDRNOTAVAIL/;
 
 /** A sentence to append to the reason, including its separator; empty if it does not apply. */

@@ -11,7 +11,7 @@ const LIST = ['server.1=a:1:2', 'server.2=b:1:2', 'server.3=c:1:2:observer'].joi
 interface Row {
   readonly name: string;
   readonly voters: readonly number[] | null;
-  /** What /zookeeper/config says. */
+  /** The content of /zookeeper/config. */
   readonly shown: string;
   readonly mayGoOn?: boolean;
   readonly says: RegExp | null;

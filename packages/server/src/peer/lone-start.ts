@@ -44,7 +44,7 @@ export function checkLoneStart(
   return { isRefused: true, sentence };
 }
 
-/** A standalone server has nobody to compare with. */
+/** Describes a suspected gap on a standalone server, which has no peer to compare with. */
 export function standaloneGapText({ afterZxid, beforeZxid }: SuspectedGap): string {
   const [after, before] = [zxidToHex(afterZxid), zxidToHex(beforeZxid)];
   return (

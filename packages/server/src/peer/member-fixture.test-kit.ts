@@ -25,7 +25,7 @@ export const THREE_TEXT = [
   'version=0',
 ].join('\n');
 
-/** Both vote for whom we propose. */
+/** Both other servers vote for the candidate that this server proposes. */
 export const AGREE: Answer = (_sid, heard) =>
   heard.state === ServerState.LOOKING ? { ...heard, config: THREE_TEXT } : null;
 
@@ -49,26 +49,26 @@ export class MemberFixture implements ClientHost, BoothHost {
   readonly quorum: FixtureLink[] = [];
   /** Ports that are open, `kind:port`. */
   readonly ports = new Set<string>();
-  /** Ports that another program has, `kind:port`. */
+  /** Ports that another program is using, as `kind:port`. */
   readonly taken = new Set<string>();
   voter: Voter;
   nowMs: number = START_MS;
-  /** What was asked to be kept beside zoo.cfg, oldest first. */
+  /** Requests to store a configuration next to zoo.cfg, oldest first. */
   readonly configs: StoreConfig[] = [];
   /** Host names that the server asked to resolve in advance. */
   readonly lookups = new Set<string>();
   /** Election addresses, `host:port`, at which nobody answers. */
   readonly deserted = new Set<string>();
-  /** While true none of that is ever done. */
+  /** While true, the requests in `configs` do not complete. */
   isConfigStuck = false;
-  /** What the disk says of everything that it completes; null: it is done. */
+  /** The error with which every disk request completes; null for success. */
   diskError: string | null = null;
   readonly #links = new Map<number, FixtureLink | Booth>();
   readonly #clients = new Map<number, FixtureClient>();
   #gone: number[] = [];
-  /** Ports of which the server was not told yet whether it has them. */
+  /** Listen requests whose result has not been reported to the server yet. */
   #asked: Listen[] = [];
-  /** Of `configs`, how many were done. */
+  /** How many requests in `configs` have completed. */
   #configsDone = 0;
 
   constructor(changes: Partial<PeerConfig> = {}, disk = new MemoryDisk({ preallocates: false })) {
@@ -94,7 +94,7 @@ export class MemberFixture implements ClientHost, BoothHost {
     return link;
   }
 
-  /** Server `sid` knocks at our quorum port. */
+  /** Connects server `sid` to this server's quorum port. */
   join(sid: number): FixtureLink {
     const link = new FixtureLink(
       this.peer,
@@ -105,7 +105,7 @@ export class MemberFixture implements ClientHost, BoothHost {
     return link;
   }
 
-  /** A client's connection that has said nothing yet. */
+  /** Opens a client connection without sending anything. */
   connect(host = '10.0.0.1'): FixtureClient {
     const output = this.peer.onClientOpen(host, 50_000 + this.#clients.size);
     const client = new FixtureClient(this, output as ClientConnection);
@@ -128,7 +128,7 @@ export class MemberFixture implements ClientHost, BoothHost {
     this.#gone.push(link.output.id);
   }
 
-  /** Turns until nothing more happens by itself; the clock stands still. */
+  /** Runs turns until the server is idle, without advancing the clock. */
   run(): void {
     for (let count = 0; count < TURNS_MAX; count++) if (!this.turn()) return;
     assert.fail('The server never became idle');
@@ -142,7 +142,7 @@ export class MemberFixture implements ClientHost, BoothHost {
     }
   }
 
-  /** Lets time pass until it is so; fails after `ms`. */
+  /** Advances the clock until `isSo` returns true; fails after `ms`. */
   until(isSo: () => boolean, ms = 5000): void {
     for (const endMs = this.nowMs + ms; !isSo(); ) {
       assert.ok(this.nowMs < endMs, `Timed out; log: ${JSON.stringify(this.says().slice(-10))}`);
@@ -150,7 +150,7 @@ export class MemberFixture implements ClientHost, BoothHost {
     }
   }
 
-  /** One turn of the driver; true when another one would do something. */
+  /** Runs one turn of the driver. Returns true if more work is pending. */
   turn(): boolean {
     const { peer } = this;
     peer.onClock(this.nowMs, WALL_START_MS + this.nowMs - START_MS);
@@ -223,7 +223,7 @@ export class MemberFixture implements ClientHost, BoothHost {
     }
   }
 
-  /** True when that was the end of a connection. */
+  /** Returns true if the output closed its connection. */
   #carryOut(output: Output): boolean {
     if (output.lane === 'client') return this.#clients.get(output.id)?.takeOutput() ?? false;
     const link = this.#links.get(output.id);

@@ -186,7 +186,7 @@ export class Peer {
     this.#member?.links.find(id)?.onBytes(buffer, start, end);
   }
 
-  /** Also for a dial that failed. */
+  /** Also called when a dial fails. */
   onLinkClosed(id: number, reason: string): void {
     this.#member?.onLinkClosed(id, reason);
   }
@@ -224,7 +224,7 @@ export class Peer {
     if (!this.#server.isLoading) this.#server.disk.flush(this.#server.nowMs());
   }
 
-  /** Last call of every turn: timers, slices of long work, and what was logged goes to the disk. */
+  /** Called last in every turn. Runs timers and slices of long tasks, and flushes the log. */
   endTurn(): void {
     const server = this.#server;
     // Replayed transactions cannot be refused, so the replay waits for a compaction instead.
@@ -282,7 +282,7 @@ export class Peer {
     return this.#solo !== null;
   }
 
-  /** Every session ends, and no client is ahead of the new zxid. The old files are kept aside. */
+  /** Restores at a zxid above any that clients saw. Ends all sessions and sets old files aside. */
   restore(load: StateLoad, restoredZxid: number, whenOver: () => void): void {
     const { state, disk, committedLog, config } = this.#server;
     this.#solo?.stop('a snapshot is being restored');

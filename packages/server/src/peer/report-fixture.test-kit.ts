@@ -30,7 +30,7 @@ export class ReportFixture extends ServerFixture {
     this.#quorumListener = new AdminAdapter(server, view, new SnapshotKeeper(server), restorer);
   }
 
-  /** Sends one request and runs the server; the name of the reply's code, or of no reply. */
+  /** Sends one request and runs the server. Returns the name of the reply's code, or `no reply`. */
   ask(client: FixtureClient, opcode: number, write: (w: JuteWriter) => void): string {
     client.request(1, opcode, write);
     this.run();

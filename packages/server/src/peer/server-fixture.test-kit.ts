@@ -27,7 +27,7 @@ export class ServerFixture implements ClientHost {
   #solo: SoloServer | null = null;
   #syncedZxid = 0;
   nowMs: number = START_MS;
-  /** How far somebody has moved the wall clock. */
+  /** The offset that the test has applied to the wall clock. */
   wallShiftMs = 0;
 
   constructor(changes: Partial<PeerConfig> = {}) {
@@ -46,19 +46,19 @@ export class ServerFixture implements ClientHost {
     this.#solo.start();
   }
 
-  /** The role ends, and nothing that it has in hand will be answered. */
+  /** Ends the role. Its pending requests are never answered. */
   endRole(reason = 'the role is over'): void {
     this.#solo = null;
     this.clients.closeAll(reason);
     this.server.state.discardPending();
   }
 
-  /** The server begins to stop; nothing follows. */
+  /** Starts shutting down the server. No other role follows. */
   stop(): void {
     this.#solo?.stop('this server is stopping');
   }
 
-  /** A connection that has said nothing yet. */
+  /** Opens a connection without sending anything. */
   connect(
     host = '10.0.0.1',
     port = 40_000 + this.#clients.size,
@@ -77,7 +77,7 @@ export class ServerFixture implements ClientHost {
     return client;
   }
 
-  /** Turns until nothing more happens by itself; the clock stands still. */
+  /** Runs turns until the server is idle, without advancing the clock. */
   run(): void {
     for (let count = 0; count < TURNS_MAX; count++) if (!this.turn()) return;
     assert.fail('The server never became idle');
@@ -98,7 +98,7 @@ export class ServerFixture implements ClientHost {
     this.turn();
   }
 
-  /** One turn of the driver; true when another one would do something. */
+  /** Runs one turn of the driver. Returns true if more work is pending. */
   turn(): boolean {
     const { server } = this;
     server.setClock(this.nowMs, WALL_START_MS + this.nowMs - START_MS + this.wallShiftMs);

@@ -54,7 +54,7 @@ export class SnapshotKeeper {
     if (this.#server.isLoading) return;
     if (disk.maySnapshot) this.#server.headroom.disk.isWritingSnapshot = false;
     const isFirst = disk.snapshotZxid < 0;
-    // While a role is undecided the state may hold what was never committed (scenario S2).
+    // Until the server is serving, the state may include uncommitted transactions (scenario S2).
     if (this.#isWanted && (isFirst || isServing)) this.#start(isFirst);
     if (this.#server.stepWork(SLICE_BYTES)) ready.wantsTurn = true;
     if (disk.failedSnapshotCount !== this.#failedCount) this.#onOutcome();

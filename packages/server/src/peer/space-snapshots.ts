@@ -10,13 +10,14 @@ import { surveyDirectories } from '../log/survey.ts';
 import type { ServerContext } from './context/server-context.ts';
 import { Level } from './headroom/resource-headroom.ts';
 
-/** This pause and the next end early when the log has grown by `FULL_PART` of the reserve. */
+/** This pause and `RETRY_MS` end early when the log has grown by `FULL_PART` of the reserve. */
 const PAUSE_MS = 100;
 /** Space that a purge has freed shows in the next report. */
 const RETRY_MS = 1000;
 /**
- * A series begins when the disk becomes low or full, and when the tree has halved. While the disk
- * is full, another begins after this time, or when the log has grown by this part of the reserve.
+ * A snapshot series starts when the disk becomes low or full, or the tree has halved. While the
+ * disk is full, another starts after this time, or when the log grows by `FULL_PART` of the
+ * reserve.
  */
 const FULL_MS = 60_000;
 const FULL_PART = 1 / 4;
@@ -72,7 +73,7 @@ export class SpaceSnapshots {
     return isDue;
   }
 
-  /** Counting the space that it finally frees, a series must leave enough to delete the tree. */
+  /** A series must leave enough space to delete the tree, counting the space that it frees. */
   #seriesFits(): boolean {
     const { reader, headroom, state } = this.#server;
     const { snapshots, segments } = surveyDirectories(reader);

@@ -8,7 +8,7 @@ import type { ClientConnection } from './clients/client-connection.ts';
 import type { ServerContext } from './context/server-context.ts';
 import { mibText } from './headroom/resource-headroom.ts';
 
-/** Less than this is not counted. */
+/** Smaller backlogs are not counted. */
 const LARGE_BYTES = 64 * 1024;
 
 function bytesOf({ bytes, unsentBytes, destroy }: ClientConnection): number {
@@ -38,7 +38,7 @@ export class UnreadOutput {
       if (bytesOf(connection) > LARGE_BYTES) total += bytesOf(connection);
       else holders.delete(connection);
     }
-    // The last one stays: listing a large directory may be what it takes to free memory.
+    // Spare the last connection: it may be listing a large directory in order to free memory.
     for (const connection of holders) {
       if (holders.size === 1 || total <= headroom.memory.bufferBytesMax) return;
       const why = `unsent output for all clients uses too much memory, ${mibText(total)} in total`;

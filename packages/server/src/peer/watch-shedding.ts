@@ -9,7 +9,7 @@ import type { Clients } from './clients/clients.ts';
 import type { ServerContext } from './context/server-context.ts';
 import { mibText } from './headroom/resource-headroom.ts';
 
-/** The part of all watches, by size, that one call removes at least. */
+/** The minimum fraction of all watches, by size, that one call removes. */
 const SHED_PART = 1 / 8;
 
 interface Holder {

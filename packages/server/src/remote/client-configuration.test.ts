@@ -10,7 +10,7 @@ import { ConfigError } from '../config/config-error.ts';
 import { readTrustedEntries } from '../io/tls/key-store.ts';
 import { clientSecurity } from './client-configuration.ts';
 
-/** A truststore of Java's, and the same as PEM. */
+/** A Java truststore and its PEM equivalent. */
 const TRUST = fileURLToPath(
   new URL('../../../../test/golden/keystores/RSA-trust.jks', import.meta.url),
 );

@@ -42,7 +42,7 @@ type StoreName = 'ssl.keyStore' | 'ssl.trustStore';
 type StoreReader<T> = (...args: Parameters<typeof readOwn>) => T;
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Its ConfigErrors show no secret. */
+/** The ConfigErrors that this function throws contain no secrets. */
 export function clientSecurity(
   file: string,
   environment: Environment,
@@ -51,7 +51,7 @@ export function clientSecurity(
   const properties = clientProperties(file, environment);
   const isSecure = properties.get(SECURE)?.toLowerCase() === 'true';
   const tls = isSecure ? tlsOf(new ConfigValues(new Map(), properties)) : null;
-  // `java.env` is shared with the server, so a JAAS file that only it names may not be for us.
+  // `java.env` is shared with the server, so a JAAS file named only there may be the server's.
   const callerFlags = environment['ZABRA_CALLER_JVMFLAGS'];
   const isOptional =
     callerFlags !== undefined && !clientProperties(file, { JVMFLAGS: callerFlags }).has(JAAS);

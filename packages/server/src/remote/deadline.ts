@@ -40,7 +40,7 @@ export class Deadline {
     return Math.min(Math.max(1, leftMs), TIMER_MS_MAX);
   }
 
-  /** What the next calls with the signal wait for, as a noun. */
+  /** Sets the noun phrase that describes what the next calls with the signal wait for. */
   awaits(awaited: string): void {
     this.#awaited = awaited;
   }

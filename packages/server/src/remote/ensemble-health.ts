@@ -14,13 +14,13 @@ import { addressOf } from './members.ts';
 const DISK_FACTOR = 4;
 const DISK_BYTES_MIN = 1 << 30;
 
-/** The alert rules have these too. */
+/** The alert rules use the same thresholds. */
 const QUOTA_WARNING_RATIO = 0.9;
 const SEQUENCE_FAULT_RATIO = 0.95;
 
 export interface Evaluation {
   readonly digest: ReadonlyMap<MemberState, string>;
-  /** Empty: all is well. */
+  /** Empty if the ensemble is healthy. */
   readonly faults: readonly string[];
   /** Limits that are near; they do not change the exit code. */
   readonly warnings: readonly string[];

@@ -11,7 +11,7 @@ import { addressOf, type MemberPlace } from './members.ts';
 
 export interface MemberActivity {
   readonly address: string;
-  /** Null while it does not serve. */
+  /** Null while the member is not serving. */
   readonly role: string | null;
   readonly report: ActivityReport | null;
   /** Why there is no report; null when there is one. */

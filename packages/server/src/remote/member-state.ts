@@ -45,32 +45,32 @@ interface Figures {
 export interface MemberState {
   readonly place: MemberPlace;
   readonly version: string | null;
-  /** Null while it does not serve. */
+  /** Null while the member is not serving. */
   readonly role: string | null;
   readonly zxid: number;
   readonly clientCount: number | null;
   readonly watchCount: number | null;
   readonly dataBytes: number | null;
   readonly diskFreeBytes: number | null;
-  /** Followers of a leader that are not in the member list, without recorders and observers. */
+  /** The leader's followers that are not in the member list, excluding recorders and observers. */
   readonly nonVotingCount?: number;
   /** The tree's digests by hexadecimal zxid; empty if the member reports none. */
   readonly digests: ReadonlyMap<string, string>;
   /** The gauges `zabra_damaged`, `zabra_diverged` and `zabra_scrub_state`; null if not reported. */
   readonly integrity: Integrity | null;
-  /** Null where it does not report them. */
+  /** Null if the member does not report its limits. */
   readonly limits: LimitRatios | null;
-  /** Null where it does not report it. */
+  /** Null if the member does not report its memory and disk state. */
   readonly room: Room | null;
-  /** Absent while it does not serve. */
+  /** Absent while the member is not serving. */
   readonly figures?: Figures;
-  /** Why it does not serve; empty when it does. */
+  /** Why the member is not serving; empty if it is. */
   readonly reason: string;
 }
 
 export interface AskOptions {
   readonly tls: ConnectionOptions | null;
-  /** Null: members share the host, so it is not known whose AdminServer answers. */
+  /** Null if members share the host, because another member's AdminServer might answer. */
   readonly adminPort: number | null;
   /** If the member still has this role, only `srvr` is sent, and the other values are reused. */
   readonly recent?: MemberState | undefined;
@@ -231,7 +231,7 @@ async function digestsOf(ask: Ask, askAdmin: AskAdmin): Promise<ReadonlyMap<stri
   );
 }
 
-/** Empty when there is none. */
+/** Returns the AdminServer's response, or an empty object if none is available. */
 async function adminAnswer(
   { host }: MemberPlace,
   port: number | null,

@@ -21,7 +21,7 @@ export interface MemberPlace {
 const PORT_DEFAULT = 2181;
 const CONNECT_MS_MAX = 4000;
 
-/** `servers` is a connect string; its ports count for members whose line has none. */
+/** `servers` is a connect string. Its ports are used for members without a listed client port. */
 export async function findMembers(
   servers: string,
   flags: SessionFlags,

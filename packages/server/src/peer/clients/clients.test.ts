@@ -19,7 +19,7 @@ function joined(parts: readonly Uint8Array[]): Uint8Array {
   return Uint8Array.from(Buffer.concat(parts));
 }
 
-/** Reads of `path` in one chunk, xids from `first` on. */
+/** Sends `count` reads of `path` in one chunk, with xids starting at `first`. */
 function readsOf(client: FixtureClient, path: string, first: number, count: number): void {
   const parts: Uint8Array[] = [];
   const send = client.sendRaw;
@@ -80,7 +80,7 @@ describe('globalOutstandingLimit', () => {
     fixture.run();
     assert.equal(client.connection.pauseReading, true);
     assert.equal(fixture.server.stats.outstandingRequests, 6);
-    // Who waits for nothing is served all the same.
+    // A client without outstanding requests is still served.
     other.getData(1, '/');
     fixture.run();
     assert.deepEqual(other.xids(), [1]);
@@ -96,7 +96,7 @@ describe('globalOutstandingLimit', () => {
     const clients = [fixture.client(), fixture.client(), fixture.client()];
     for (const client of clients) client.create(1, `/of${client.connection.id}`);
     fixture.run();
-    // As if others had more in hand than there may be, for ever.
+    // Simulate other clients that permanently exceed the outstanding request limit.
     fixture.server.stats.outstandingRequests += 100;
     for (const client of clients) {
       for (let xid = 2; xid <= 9; xid++) client.setData(xid, `/of${client.connection.id}`, PING);
@@ -314,7 +314,7 @@ describe('a session that is no longer active on this server', () => {
   it('trap 6: has its connection closed without an error code on a request after it moved', () => {
     const check: MultiOp = { type: OpCode.check, request: { path: '/', version: -1 } };
     for (const [opcode, body] of [...SUCCESSES, [OpCode.multi, multiBody([check])] as const]) {
-      // These are about the connection, and the end of the session is wanted from anywhere.
+      // auth and sasl apply to the connection, and any server accepts closeSession.
       const { auth, sasl, closeSession } = OpCode;
       if (opcode === auth || opcode === sasl || opcode === closeSession) continue;
       const fixture = new ServerFixture();

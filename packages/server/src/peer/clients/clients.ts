@@ -77,7 +77,7 @@ export class Clients implements ConnectionOwner {
     requests.opener = this.#handshake;
   }
 
-  /** Null while this server serves nobody. */
+  /** Null while this server is not serving clients. */
   get order(): WriteSequencer | null {
     return this.requests.order;
   }
@@ -129,7 +129,7 @@ export class Clients implements ConnectionOwner {
     const { reader } = connection;
     connection.heardMs = this.#server.nowMs();
     this.stats.bytesReceived += end - start;
-    // Before the input is copied, because the copies of one turn would not be collected in time.
+    // Shed load before copying the input: one turn's copies would not be garbage collected in time.
     if (this.requests.admission.shed(connection, end - start)) return;
     if (connection.state === 'open') reading.onInput(connection, end - start);
     reader.push(buffer, start, end);
@@ -224,7 +224,7 @@ export class Clients implements ConnectionOwner {
     this.#connections.closeAll(reason, isGraceful);
   }
 
-  /** Timers and postponed reading; once a turn, before the outputs leave. */
+  /** Runs timers and deferred reads. Called once per turn, before output is sent. */
   endTurn(): void {
     const reading = this.#reading;
     this.#connections.tick((connection) => {
@@ -242,7 +242,7 @@ export class Clients implements ConnectionOwner {
     if (this.state.deliverEvents(this.#server.nowMs())) this.ready.wantsTurn = true;
   }
 
-  /** Slow readers: first they are held back, then they are closed. */
+  /** Pauses slow readers, and closes those whose output exceeds the limit. */
   boundOutputs(): void {
     for (const output of this.ready.outputs) {
       if (output.lane === 'client') this.#reading.boundOutput(output as ClientConnection);

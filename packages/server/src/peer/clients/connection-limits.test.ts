@@ -32,7 +32,7 @@ describe('ConnectionLimits', () => {
 describe('a silent connection', () => {
   const HOST = '10.0.0.1';
   const OTHER = '10.0.0.2';
-  /** What the port answers to a word of somebody new. */
+  /** Sends `ruok` on a new connection and returns the response. */
   const ask = (fixture: ServerFixture): string => {
     const client = fixture.connect(HOST);
     client.sendRaw(Buffer.from('ruok'));

@@ -6,7 +6,7 @@ import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 const FACTORY = 'NIOServerCxn.Factory:0.0.0.0/0.0.0.0:2181';
 
-/** What one connection that asks a word, and one with a session, leave in the log. */
+/** Returns the log lines for one four-letter word connection and one session connection. */
 function logged(connectionLog: boolean): string[] {
   const clientAddress = { host: '0.0.0.0', port: 2181 };
   const fixture = new ServerFixture({ connectionLog, clientAddress });

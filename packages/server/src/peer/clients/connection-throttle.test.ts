@@ -15,7 +15,7 @@ function throttle(changes: Partial<ConnectionThrottleConfig>): ConnectionThrottl
   return new ConnectionThrottle(configOf(changes), new Prng(1), 0);
 }
 
-/** How many of so many are admitted at that time. */
+/** Attempts `count` connections at the given time and returns how many are admitted. */
 function admitted(
   of: ConnectionThrottle,
   count: number,
@@ -68,7 +68,7 @@ describe('ConnectionThrottle', () => {
       probabilities.push(bucket.dropProbability);
     }
     assert.deepEqual(probabilities.slice(0, 6), [0, 0.25, 0.5, 0.75, 1, 1]);
-    // Full again, and everybody is refused, so it stays full: each freeze time takes a step off.
+    // The refilled bucket stays full while all are refused, so the probability falls at each step.
     const falling: number[] = [];
     for (let nowMs = 2000; nowMs < 2080; nowMs += 11) {
       bucket.admits('new', nowMs);

@@ -35,7 +35,7 @@ export class ConnectionThrottle {
     this.#frozenMs = nowMs;
   }
 
-  /** Tokens that are missing. */
+  /** The number of tokens needed to fill the bucket. */
   get deficit(): number {
     return this.#tokensMax - this.#tokens;
   }
@@ -44,7 +44,7 @@ export class ConnectionThrottle {
     return this.#dropProbability;
   }
 
-  /** Takes the tokens of a new, a new local or a returning session; false refuses it. */
+  /** Takes the tokens for a new global, new local or renewed session; false if it is refused. */
   admits(kind: 'new' | 'local' | 'renew', nowMs: number): boolean {
     const { isWeighted, freezeMs } = this.#config;
     this.#fill(nowMs);

@@ -1,4 +1,4 @@
-/** Fair shares as clients see them: who is answered in which turn, and that nothing is lost. */
+/** Tests that fair queuing answers each client in the right turn and loses no request. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -17,7 +17,7 @@ function bedWith(sizes: Readonly<Record<string, number>>): ServerFixture {
   return fixture;
 }
 
-/** Reads with the xids 1 to `count`, which reach the server in one read. */
+/** Sends reads with the xids 1 to `count` in a single chunk. */
 function pipeline(client: FixtureClient, count: number, path: string): void {
   const w = new JuteWriter();
   for (let xid = 1; xid <= count; xid++) {

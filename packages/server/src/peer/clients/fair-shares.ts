@@ -14,19 +14,19 @@
 export const SHARE_WORK = 256 * 1024;
 /** Work in one turn beyond which every connection waits, so that many shares cannot add up. */
 export const TURN_WORK_MAX = 64 * SHARE_WORK;
-/** Work in one turn beyond which a connection whose reads cannot wait is closed; about a second. */
+/** Work per turn (about a second) above which a connection whose reads cannot wait is closed. */
 const TURN_WORK_FATAL = 2048 * SHARE_WORK;
-/** Work of a request apart from its bytes. */
+/** The fixed work per request, in addition to its bytes. */
 export const REQUEST_WORK = 128;
 /** Work of visiting one znode or ACL entry. */
 export const ENTRY_WORK = 128;
 
 export interface Shareholder {
-  /** The virtual time at which its work so far is paid for. */
+  /** The virtual time at which the connection's work so far is paid off. */
   workMark: number;
-  /** The work that took it over its share; 0 while it is within its share. */
+  /** The work that took the connection over its share; 0 while it is within its share. */
   excessWork: number;
-  /** It is in the queue. */
+  /** Whether the connection is queued for its next share. */
   awaitsShare: boolean;
 }
 
@@ -49,13 +49,13 @@ export class FairShares<Holder extends Shareholder> {
     if (mark - this.#clock > SHARE_WORK) holder.excessWork = work;
   }
 
-  /** Whether its next request has to wait. */
+  /** Whether the connection's next request must wait. */
   mustWait(holder: Holder): boolean {
     if (holder.excessWork > 0 || holder.awaitsShare) return true;
     return this.#turnWork > this.turnWorkMax && !this.#isServing;
   }
 
-  /** Whether it is over its share in a turn that is already far too long. */
+  /** Whether the connection is over its share in a turn that is already far too long. */
   isIntolerable(holder: Holder): boolean {
     return holder.excessWork > 0 && this.#turnWork > TURN_WORK_FATAL;
   }

@@ -49,7 +49,7 @@ describe('a new session', () => {
     }
     const other = new ServerFixture();
     const silent = [3999, 12_345].map((timeoutMs) => other.client(timeoutMs));
-    // One that comes back is given what it asks for now.
+    // A reconnecting client gets the timeout from its new request.
     const session = other.connect().handshake({ timeoutMs: 40_000 });
     const back = other.connect();
     assert.equal(back.handshake({ session, timeoutMs: 1 })?.timeoutMs, 4000);
@@ -109,7 +109,7 @@ describe('a new session', () => {
 
   it('gets an id based on the wall clock, which a reboot does not reset', () => {
     for (const wallShiftMs of [0, 86_400_000]) {
-      // The monotonic clock says the same in both.
+      // The monotonic clock is the same in both iterations.
       const fixture = new ServerFixture();
       fixture.wallShiftMs = wallShiftMs;
       const session = fixture.connect().handshake();
@@ -250,7 +250,7 @@ describe('the order of checks', () => {
   });
 });
 
-/** The raw answers to everything that is no session of the asker. */
+/** Returns the raw responses to wrong passwords and to expired or unknown sessions. */
 function rejections(readOnly: boolean | null): string[] {
   const fixture = new ServerFixture();
   const [alive, expired] = [fixture.connect(), fixture.connect()];

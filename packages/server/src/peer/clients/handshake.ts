@@ -154,7 +154,7 @@ export class Handshake implements SessionOpener {
     this.#waiting.release((who, request) => this.#start(who, request));
   }
 
-  /** The createSession transaction of a connection that waits for it was applied. */
+  /** Called when the createSession transaction of a waiting connection has been applied. */
   onCreated(connection: ClientConnection, result: ApplyResult): void {
     this.#establish(connection, result.sessionHi, result.sessionLo, result.timeoutMs);
     const now = this.#server.nowMs();
@@ -218,7 +218,7 @@ export class Handshake implements SessionOpener {
     else connection.closeNow();
   }
 
-  /** True when the client is to wait for a role that serves it. */
+  /** Returns true if the client must wait until this server is serving again. */
   #letsWait(connection: ClientConnection, request: ConnectRequest): boolean {
     const { isHeld, isFinal } = this.#kept;
     if (isFinal || (!isHeld && this.#server.nowMs() >= this.#waitUntilMs)) return false;
@@ -343,7 +343,7 @@ export class Handshake implements SessionOpener {
     this.#server.ready.wantsTurn = true;
   }
 
-  /** Expired and wrong password look the same, and both zero every field (trap 2). */
+  /** Expired sessions and wrong passwords get the same all-zero response (trap 2). */
   #refuse(connection: ClientConnection): void {
     this.#respond(connection, 0, 0, 0, NO_PASSWORD);
     connection.closeGracefully();

@@ -20,13 +20,13 @@ interface Entry<T> {
   readonly request: T;
   readonly session: string;
   readonly bytes: number;
-  /** The bytes that its session has queued since it last had no request here. */
+  /** The bytes that the session has queued since its queue was last empty. */
   readonly load: number;
 }
 
 export class HeldRequests<T extends OfSession> {
   readonly #byAge = new Set<Entry<T>>();
-  /** The smallest load comes last. Among equal loads, the oldest entry does. */
+  /** Sorted by descending load. Among equal loads, the oldest entry comes last. */
   readonly #byLoad: Entry<T>[] = [];
   readonly #lastBySession = new Map<string, Entry<T>>();
   #head: T | undefined;

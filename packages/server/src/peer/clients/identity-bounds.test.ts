@@ -25,7 +25,7 @@ describe('Authentication, of a connection with many identities', () => {
   it('refuses an identity above the limit, and closes the connection', () => {
     const fixture = new ServerFixture();
     const client = fixture.client();
-    // The address is one already.
+    // The client's address already counts as one identity.
     for (let count = 1; count <= CONNECTION_IDENTITIES_MAX; count++) {
       authenticate(client, count, `user${count}:password`);
     }

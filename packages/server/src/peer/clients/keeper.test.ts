@@ -83,7 +83,7 @@ describe('a standalone server', () => {
         [3, 'OK'],
         [4, 'OK'],
         [5, 'NOTEMPTY'],
-        // Its children watch, set by the third.
+        // The event for the child watch that request 3 set.
         [-1, 'OK'],
         [6, 'OK'],
         [7, 'OK'],
@@ -147,7 +147,7 @@ describe('a standalone server', () => {
   });
 });
 
-/** A follower that serves, and what its leader gets. */
+/** A serving follower and the packets that its leader receives. */
 class Following {
   readonly fixture: MemberFixture;
   readonly link: FixtureLink;
@@ -164,7 +164,7 @@ class Following {
     this.take();
   }
 
-  /** What was forwarded: operation and body. */
+  /** Returns the opcode and body of each forwarded request. */
   take(): { opcode: number; body: Uint8Array; order: () => void }[] {
     this.fixture.run();
     const packets = this.link.packets().filter(({ type }) => type === PacketType.REQUEST);

@@ -22,7 +22,7 @@ import type { FixtureLink } from '../fixture-link.test-kit.ts';
 import { FollowerFixture } from '../follower-fixture.test-kit.ts';
 import { THREE_TEXT } from '../member-fixture.test-kit.ts';
 
-/** What a leader of our own kind says of itself. */
+/** The LEADERINFO payload of a Zabra leader. */
 const OUR_LEADER = written((w) => {
   w.int(0x10000);
   declare(w);
@@ -53,7 +53,7 @@ function handOver(): Scene {
   return { fixture, client, session };
 }
 
-/** Behind its last commit: what it has not ordered by then never was. */
+/** Sends HAND_OVER after the leader's last commit, so unanswered requests were never ordered. */
 function sayHandOver(fixture: FollowerFixture): void {
   fixture.link.say(
     OwnPacket.HAND_OVER,
@@ -63,7 +63,7 @@ function sayHandOver(fixture: FollowerFixture): void {
   fixture.fixture.run();
 }
 
-/** The follower comes when the new reign has ordered this already. */
+/** Joins the follower to a new leader that has already committed `entry`. */
 function comeLate(
   { fixture }: Pick<Scene, 'fixture'>,
   history: History,
@@ -77,7 +77,7 @@ function comeLate(
   return link;
 }
 
-/** The leader says whether the session is still this follower's. */
+/** Sends the leader's answer on whether this follower still owns the session. */
 function sayValid(link: FixtureLink, { fixture, session }: Scene, valid: boolean): void {
   const data = written((w) => {
     w.long(session.sessionHi, session.sessionLo);

@@ -61,7 +61,7 @@ export class KeptClients {
     this.#requests = requests;
   }
 
-  /** Nothing is read from clients. */
+  /** Whether reading from clients is paused. */
   get isHeld(): boolean {
     return this.#reading.isHeld;
   }
@@ -86,7 +86,7 @@ export class KeptClients {
     return this.#isFinal;
   }
 
-  /** Nothing more is read; what was read is still answered. */
+  /** Stops reading from clients. Requests already read are still answered. */
   begin(): void {
     this.#reading.isHeld = true;
   }
@@ -109,7 +109,7 @@ export class KeptClients {
     this.#hold(epoch);
   }
 
-  /** A learner has lost the leader of `epoch`, which last heard it at `heardMs`. */
+  /** Called when a learner loses the leader of `epoch`, which last heard from it at `heardMs`. */
   keepThroughElection(inFlight: InFlight, epoch: number, heardMs: number): void {
     this.#inFlight = inFlight;
     this.#leaderHeardMs = heardMs;
@@ -208,7 +208,7 @@ export class KeptClients {
     this.goOn();
   }
 
-  /** All connections close. */
+  /** Called when all connections are being closed. */
   dissolve(reason: string): void {
     const withheld = [...this.#connections.values()].filter(({ isWithheld }) => isWithheld);
     this.#close(withheld, reason);

@@ -1,4 +1,4 @@
-/** Large requests that stall on their way hold a bounded amount of memory. */
+/** Tests that stalled, partly received large requests use a bounded amount of memory. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -6,9 +6,9 @@
 
 import type { ClientConnection } from './client-connection.ts';
 
-/** A smaller frame needs no grant: one read of a socket may hold as much. */
+/** Smaller frames need no reservation (grant), because one socket read can be this large. */
 export const LARGE_FRAME_BYTES = 64 * 1024;
-/** After this a grant no longer counts, so that slow senders cannot keep all others out. */
+/** A grant stops counting after this time, so that slow senders cannot block other clients. */
 const GRANT_MS = 1000;
 
 interface Grant {
@@ -22,18 +22,18 @@ export class LargeInput {
   /** Total size of large requests that are complete but unanswered. */
   queuedBytes = 0;
   readonly #grants = new Map<ClientConnection, Grant>();
-  /** In the order of their arrival. */
+  /** Connections that are waiting for a grant, in arrival order. */
   readonly #waiting = new Set<ClientConnection>();
   /** The bytes of large requests that were answered while the first connection has waited. */
   #passedBytes = 0;
   readonly #evict: (connection: ClientConnection) => void;
 
-  /** `evict` closes a connection whose frame has stalled, when such frames take too much. */
+  /** `evict` closes a connection with a stalled frame when such frames use too much memory. */
   constructor(evict: (connection: ClientConnection) => void) {
     this.#evict = evict;
   }
 
-  /** Whether more of the frame that is arriving may be read. One frame always may. */
+  /** Whether reading of the incoming frame may continue. At least one frame is always admitted. */
   admits(connection: ClientConnection, bytesMax: number, nowMs: number): boolean {
     const { reader, packetsReceived } = connection;
     const bytes = reader.paused ? 0 : reader.heldFrameBytes;
@@ -43,8 +43,8 @@ export class LargeInput {
     const [first] = this.#waiting;
     if (first !== connection) return false;
     const usedBytes = this.queuedBytes + this.#grantedBytes(nowMs);
-    // A frame that arrives within two reads may need no grant, and such frames could use all the
-    // room indefinitely. The first connection therefore takes the place of answered requests.
+    // Frames that arrive within two reads may need no grant, and could use the whole limit forever.
+    // The first waiting connection may therefore use the space that answered requests have freed.
     if (usedBytes > 0 && usedBytes + bytes > bytesMax && this.#passedBytes < bytes) return false;
     this.#passedBytes = 0;
     this.#waiting.delete(connection);
@@ -59,7 +59,7 @@ export class LargeInput {
     this.#passedBytes = this.#waiting.size > 0 ? this.#passedBytes + frameBytes : 0;
   }
 
-  /** It waits for another reason now, or is gone. */
+  /** Dequeues a connection that has closed or is now waiting for another reason. */
   leaveQueue(connection: ClientConnection): void {
     if (this.#waiting.size > 0) this.#waiting.delete(connection);
   }
@@ -69,7 +69,7 @@ export class LargeInput {
     this.#grants.delete(connection);
   }
 
-  /** The oldest first. A paused connection waits for us, not for its client. */
+  /** Evicts the oldest first. Paused connections are exempt: they are waiting for the server. */
   #evictStalled(bytesMax: number, nowMs: number): void {
     const stalled = [...this.#grants].filter(
       ([{ reader }, { untilMs }]) => nowMs >= untilMs && !reader.paused,

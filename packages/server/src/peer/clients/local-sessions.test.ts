@@ -27,7 +27,7 @@ import { MemberFixture } from '../member-fixture.test-kit.ts';
 const LOCAL = { localSessionsEnabled: true };
 const UPGRADING = { ...LOCAL, localSessionsUpgradingEnabled: true };
 
-/** A client with a local session of that follower. */
+/** Connects a client with a local session to the follower. */
 function join(
   { fixture }: FollowerFixture,
   timeoutMs = 10_000,
@@ -51,7 +51,7 @@ function codesOf(client: FixtureClient): [number, string][] {
   return client.replies().map(({ xid, err }) => [xid, err]);
 }
 
-/** What the leader proposes, in words; server 1 acknowledges it. */
+/** Acknowledges the leader's proposals as server 1 and returns them as text. */
 function proposed(fixture: MemberFixture, link: FixtureLink): string[] {
   fixture.run();
   const found: string[] = [];
@@ -290,7 +290,7 @@ describe('a leader', () => {
     forward(link, HI, 1, OpCode.closeSession, new Uint8Array(0));
     forward(link, HI, 1, OpCode.create, createBody('/a'));
     assert.deepEqual(proposed(fixture, link), [String(OpCode.closeSession), 'SESSIONEXPIRED']);
-    // Its end is committed, and a request comes that was long under way (seed 1081751274682).
+    // A delayed request arrives after closeSession is committed (seed 1081751274682).
     forward(link, HI, 1, OpCode.create, createBody('/a'));
     assert.deepEqual(proposed(fixture, link), ['SESSIONEXPIRED']);
   });

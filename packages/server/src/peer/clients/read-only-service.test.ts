@@ -22,7 +22,7 @@ import { MemberFixture } from '../member-fixture.test-kit.ts';
 const READ_ONLY = { readOnlyAfterMs: 2000, fourLetterWords: new Set(['*']) };
 const WITH_LOCAL = { ...READ_ONLY, localSessionsEnabled: true };
 
-/** Followed server 2 through znodes /0 and /1 and a session of its own, and has lost it since. */
+/** A member that followed server 2 (znodes /0 and /1, one own session) and then lost it. */
 function partitioned(changes: Partial<PeerConfig>): {
   readonly fixture: MemberFixture;
   readonly history: History;
@@ -60,7 +60,7 @@ function word(fixture: MemberFixture, name: string): string {
   return Buffer.from(client.raw()).toString();
 }
 
-/** What a server of the ensemble has granted. */
+/** Builds the ConnectResponse of a session that an ensemble member granted. */
 function granted(sessionLo: number): ConnectResponse {
   const sessionHi = 0x03000000;
   const password = sessionPassword(sessionHi, sessionLo);

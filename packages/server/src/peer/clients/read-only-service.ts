@@ -28,7 +28,7 @@ export class ReadOnlyService {
     this.#clients = clients;
   }
 
-  /** The search for a leader begins. */
+  /** Called when an election starts. */
   onLooking(): void {
     const { readOnlyAfterMs } = this.#server.config;
     if (readOnlyAfterMs >= 0) this.#openAtMs = this.#server.nowMs() + readOnlyAfterMs;
@@ -67,7 +67,7 @@ class ReadOnlySequencer implements WriteSequencer {
     this.#clients = clients;
   }
 
-  /** Only a closeSession comes here, of a session that was local until just now. */
+  /** Only reached by the closeSession of a session that was local until just now. */
   submit(pending: PendingRequest): void {
     pending.connection.closeNow();
   }
@@ -91,7 +91,7 @@ class ReadOnlySequencer implements WriteSequencer {
   }
 
   keep(): void {
-    // Clients are kept for a leader only.
+    // Kept clients are resumed only under a leader, never in read-only mode.
   }
 
   touch(): boolean {

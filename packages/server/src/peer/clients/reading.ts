@@ -16,21 +16,21 @@ import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection } from './client-connection.ts';
 import { ENTRY_WORK, FairShares, REQUEST_WORK, TURN_WORK_MAX } from './fair-shares.ts';
 
-/** Output, bytes, above which a connection is neither answered nor read. */
+/** A connection with more unsent output than this is choked: neither answered nor read. */
 const OUTPUT_HIGH_BYTES = 1 << 20;
-/** Input that is still taken from such a connection, so that its pings are heard, bytes. */
+/** How much input is still accepted from a choked connection, so that its pings arrive. */
 const CHOKED_INPUT_BYTES = 1 << 16;
-/** A ping with its length. No request that causes work fits in so few bytes. */
+/** The size of a ping, including its length prefix. No request that causes work is this small. */
 const PING_BYTES = 12;
 /** A reply of this size is allowed even when the reads that cannot wait have used their memory. */
 const SMALL_REPLY_BYTES = 1024;
 /** Every operation of a multi is an entry, and takes at least 16 bytes. */
 const MULTI_WORK_PER_BYTE = ENTRY_WORK / 16;
-/** A write takes several turns, which throttled connections leave to it for this long. */
+/** How long throttled connections yield to a write in flight, which takes several turns. */
 const YIELD_MS = 4;
 
 export class Reading {
-  /** Nothing is read from sessions. */
+  /** Whether reading is paused for all sessions. */
   isHeld = false;
   readonly #server: ServerContext;
   readonly #outputBytesMax: number;
@@ -44,7 +44,7 @@ export class Reading {
   readonly #choked = new Set<ClientConnection>();
   /** Connections that must first be sent watch events, in arrival order. */
   readonly #untold = new Set<ClientConnection>();
-  /** Not read since `isHeld`. */
+  /** Connections that are paused because of `isHeld`. */
   readonly #held = new Set<ClientConnection>();
   /** The size of all replies in this turn to reads that could not wait. */
   #urgentBytes = 0;
@@ -99,7 +99,7 @@ export class Reading {
     this.#server.state.database.bulk.beforeBytes(bytes);
   }
 
-  /** After a request: whether the next one of that connection may follow in this turn. */
+  /** Whether the connection's next request may also be processed in this turn. */
   takesMore(connection: ClientConnection): boolean {
     return !this.isChoked(connection) && !this.defers(connection);
   }
@@ -127,7 +127,7 @@ export class Reading {
     connection.closeNow();
   }
 
-  /** The largest reply to a read that cannot wait. One commit may release those of many clients. */
+  /** The reply size limit for reads that cannot wait. One commit may unblock many such reads. */
   get urgentBytesAllowed(): number {
     const left = this.#server.headroom.memory.bufferBytesMax / 2 - this.#urgentBytes;
     return Math.floor(Math.min(ANY_BYTES, Math.max(SMALL_REPLY_BYTES, left)));
@@ -141,7 +141,7 @@ export class Reading {
     this.#server.state.database.onLimit?.('pipeline', connection.remoteHost, message);
   }
 
-  /** True, and its reader is paused, when its next request has to wait for its next share. */
+  /** Pauses the reader and returns true if the connection must wait for its next share. */
   defers(connection: ClientConnection): boolean {
     if (!this.isOverShare(connection)) return false;
     connection.reader.pause();
@@ -151,17 +151,17 @@ export class Reading {
 
   /** Accounts for input from a session. A ping with nothing queued before it never waits. */
   onInput(connection: ClientConnection, bytes: number): void {
-    // Whatever has paused its reader also decides when it resumes.
+    // The code that paused the reader also decides when to resume it.
     if (!this.mayRead(connection) || connection.reader.paused) return;
     if (bytes > PING_BYTES || connection.reader.bytesHeld > 0) this.defers(connection);
   }
 
-  /** It is choked or deferred and has not been resumed yet. */
+  /** Whether the connection is choked or deferred and has not been resumed yet. */
   isWaiting(connection: ClientConnection): boolean {
     return connection.awaitsShare || this.#choked.has(connection);
   }
 
-  /** Its output waits for the network. */
+  /** Whether the connection is waiting for its output to drain. */
   isUnread(connection: ClientConnection): boolean {
     return this.#choked.has(connection);
   }
@@ -213,14 +213,14 @@ export class Reading {
     this.#held.delete(connection);
   }
 
-  /** Sessions are read again. */
+  /** Resumes reading for all sessions. */
   release(): void {
     this.isHeld = false;
     for (const connection of this.#held) this.later(connection);
     this.#held.clear();
   }
 
-  /** All connections close. */
+  /** Called when all connections are being closed. */
   dissolve(): void {
     this.isHeld = false;
     this.#held.clear();
@@ -260,7 +260,7 @@ export class Reading {
     this.#urgentBytes = 0;
     const roomBytes = this.#server.headroom.memory.bufferBytesMax / 2;
     this.#shares.turnWorkMax = Math.floor(Math.min(TURN_WORK_MAX, roomBytes));
-    // Reading may postpone again: those wait for the next turn.
+    // A connection that is deferred again while it is read waits for the next turn.
     if (this.#due.length > 0)
       for (const connection of this.#due.splice(0)) this.#resume(connection);
     const nowMs = this.#server.nowMs();
@@ -290,7 +290,7 @@ export class Reading {
   }
 }
 
-/** It has input that was not read, or a request that needs only its turn. */
+/** Whether the connection has unprocessed input, or a queued request that can be answered. */
 function hasWork({ state, reader, queue }: ClientConnection): boolean {
   return (state === 'open' && reader.bytesHeld > 0) || queue.peek()?.isResting === true;
 }

@@ -14,7 +14,7 @@ import { type ClientConnection, type PendingRequest, ZXID_CURRENT } from './clie
 import { ENTRY_WORK } from './fair-shares.ts';
 import type { Reading } from './reading.ts';
 
-/** Their requests begin with the path that they are about. */
+/** Read operations whose request body starts with a path. */
 const READS_OF_PATHS: ReadonlySet<number> = new Set([
   OpCode.getData,
   OpCode.exists,
@@ -22,7 +22,7 @@ const READS_OF_PATHS: ReadonlySet<number> = new Set([
   OpCode.getChildren2,
 ]);
 
-/** A short path and its length, for an estimate of how many a request holds. */
+/** The encoded size of a short path, used to estimate the number of paths in a request. */
 const PATH_BYTES_MIN = 8;
 
 export class Replies {
@@ -38,7 +38,7 @@ export class Replies {
     this.#reading = reading;
   }
 
-  /** Runs a read and answers it; nothing of its connection may be unanswered. */
+  /** Runs a read and answers it. All earlier requests on the connection must be answered. */
   read(
     connection: ClientConnection,
     request: CurrentRequest | PendingRequest,
@@ -169,7 +169,7 @@ export class Replies {
   }
 }
 
-/** Something in its queue is still to be ordered, or to be applied. */
+/** Whether any queued request is still waiting to be ordered or applied. */
 function hasAwaiting({ queue }: ClientConnection): boolean {
   for (let index = queue.length - 1; index >= 0; index--) {
     if (queue.peek(index)?.isAwaiting === true) return true;

@@ -48,7 +48,7 @@ function readerOf({ body }: Reply): JuteReader {
   return new JuteReader().reset(body, 0, body.length);
 }
 
-/** Xids that have a meaning to some client or other, and ordinary ones. */
+/** Ordinary xids, and xids that are special to some clients. */
 const XIDS = [1, 0, -1, -4, -8, 0x7fffffff, -0x80000000];
 
 test('trap 13: every xid is echoed, except that a ping reply always has -2', () => {
@@ -121,7 +121,7 @@ test('trap 16: a successful addWatch reply has four zero bytes, many others have
 test('trap 17: vectors and strings in a reply are never null, but data may be', () => {
   const fixture = new ServerFixture();
   const client = fixture.client();
-  // As a snapshot of another server may hold it: an ACL entry without an id.
+  // An ACL entry without an id, which another server's snapshot may contain.
   const acl = [{ perms: 31, scheme: 'auth', id: null }];
   const { tree } = fixture.server.state.database;
   const made = [...OPEN_ACL_UNSAFE, ...acl];
@@ -148,7 +148,7 @@ test('trap 17: vectors and strings in a reply are never null, but data may be', 
   const { body } = ask(fixture, client, OpCode.multiRead, both);
   const [children, data] = ['0000000800 00000000 00000000', '0000000400 00000000 ffffffff'];
   assert.ok(bytesToHex(body).startsWith(`${children}${data}`.replaceAll(' ', '')));
-  // An identity of a scheme that nobody knows any more has no name.
+  // An identity whose scheme is no longer known has no user name.
   const stranger = fixture.connect('10.0.0.1', 40_000, [{ scheme: 'odd', id: 'x' }]);
   stranger.handshake();
   checkBody(OpCode.whoAmI, 'reply', readerOf(ask(fixture, stranger, OpCode.whoAmI, NO_BODY)));
@@ -220,7 +220,7 @@ test('trap 21: a read answers with the last zxid of the server, not that of the 
   const fixture = new ServerFixture();
   const [client, writer] = [fixture.client(), fixture.client()];
   for (const [opcode, body] of SUCCESSES) {
-    // What is read is older than this.
+    // Advance the server's zxid past that of the znode being read.
     const last = ask(fixture, writer, OpCode.setData, setDataBody('/', 'x')).zxid;
     const { zxid } = ask(fixture, client, opcode, body);
     const isAuth = opcode === OpCode.auth || opcode === OpCode.sasl;

@@ -221,7 +221,7 @@ describe('invalid requests', () => {
     });
   }
 
-  /** What a client gets for an operation that servers keep among themselves. */
+  /** Checks that a client's request for a server-internal operation is refused. */
   function refusalOf(fixture: ServerFixture, opcode: number, body: Body): void {
     const client = fixture.client();
     const before = fixture.server.disk.lastLoggedZxid;

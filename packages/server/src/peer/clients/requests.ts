@@ -54,7 +54,7 @@ export interface RequestParts {
 const MOVED = Object.assign(new ApplyResult(), { code: ErrorCode.SESSIONMOVED });
 
 export class Requests implements OrderClient {
-  /** Null while this server serves nobody. */
+  /** Null while this server is not serving clients. */
   order: WriteSequencer | null = null;
   /** Set before the first connection. */
   opener: SessionOpener | null = null;
@@ -118,7 +118,7 @@ export class Requests implements OrderClient {
     }
     if (!this.admits(connection, request.end - request.start)) return false;
     stats.onRequest(connection, request);
-    // Before its watches or identities change.
+    // Deliver pending events before the request changes the connection's watches or identities.
     if (state.owesEvents) state.catchUp(connection);
     if (opcode === OpCode.auth) return this.#onAuth(connection, request);
     if (opcode === OpCode.sasl) return this.#onSasl(connection, request);
@@ -155,7 +155,7 @@ export class Requests implements OrderClient {
     return false;
   }
 
-  /** The first request of a connection that asks for a new session. */
+  /** Submits createSession, the first request of a connection that wants a new session. */
   createSession(connection: ClientConnection, request: CurrentRequest): void {
     this.#server.stats.operations.add(OpCode.createSession);
     this.#enqueueWrite(connection, request, request.end);
@@ -172,7 +172,7 @@ export class Requests implements OrderClient {
     this.#isRecovering = false;
     this.#resumedMs = this.#server.nowMs();
     this.#audit.confirm();
-    // Even if the client has disconnected: it may reconnect, or have requested closeSession.
+    // Upgrade even if the client has disconnected: it may reconnect, or have sent closeSession.
     for (const { hi, lo, timeoutMs } of upgrades) {
       this.#locals.upgrade(hi, lo, timeoutMs, order);
     }
@@ -209,11 +209,11 @@ export class Requests implements OrderClient {
       else connection.closeNow();
       return;
     }
-    // Also when its client has disconnected: the change was made.
+    // Audit the change even if the client has disconnected.
     this.#audit.onApplied(pending, result);
     if (!connection.awaitsReply) return;
     if (result.code === ErrorCode.SESSIONMOVED) {
-      // Never a code on the wire: the session lives elsewhere now (trap 6).
+      // The session has moved. This error code is never sent to the client (trap 6).
       connection.closeNow();
       return;
     }
@@ -309,7 +309,7 @@ export class Requests implements OrderClient {
     return !mustWait;
   }
 
-  /** False when nothing more is read of its connection for now. */
+  /** Returns false if reading from the connection must stop for now. */
   #answer(canned: PendingRequest): boolean {
     this.#replies.answerInTurn(canned);
     return !canned.closes && this.#readsOn(canned.connection);
@@ -323,7 +323,7 @@ export class Requests implements OrderClient {
     const { opcode, buffer, start } = request;
     const hiddenBytes = hiddenBytesOf(this.#server.state.database, request);
     const kind = this.admission.holds(request.end - start + hiddenBytes) ? 'held' : 'order';
-    // A multi's reply depends on its request, a sync's repeats it.
+    // The reply to a multi depends on the request body, and the reply to a sync echoes it.
     const isNeeded = kind === 'held' || opcode === OpCode.multi || opcode === OpCode.sync;
     const keeps = isNeeded || this.order?.keepsBodies === true || this.#audit.isOn;
     const body = keeps ? copyBytes(buffer, start, bodyEnd) : NO_BODY;
@@ -358,7 +358,7 @@ export class Requests implements OrderClient {
   #settle(pending: PendingRequest, kind: 'read' | 'canned'): void {
     const { connection } = pending;
     if (connection.queue.length === 0) {
-      // Its connection is gone.
+      // The connection has closed.
       this.admission.onEnded(pending);
       return;
     }
@@ -370,11 +370,11 @@ export class Requests implements OrderClient {
     return opcode === OpCode.closeSession && this.#locals.has(sessionHi, sessionLo);
   }
 
-  /** A request that was held goes on, or is refused because it was held too long. */
+  /** Processes a held request, or refuses it if it was held too long. */
   #dispatch(pending: PendingRequest): void {
     const { opcode } = pending;
     const { state, stats } = this.#server;
-    // As in `orderAgain`: the writes before it may have been dropped.
+    // As in `orderAgain`, skip a disconnected client: its earlier writes may have been dropped.
     const isLeft = !pending.connection.awaitsReply && pending.receivedMs <= this.#resumedMs;
     const isTooLate = (isLeft && !pending.closes) || this.admission.isTooLate(pending);
     if (isTooLate) stats.throttledOps++;
@@ -393,7 +393,7 @@ export class Requests implements OrderClient {
     this.admission.enqueue(new PendingRequest(connection, kind, request, body, now));
   }
 
-  /** auth takes effect at once for what comes later; its reply keeps its place in the queue. */
+  /** auth applies to later requests immediately, but its reply is sent in request order. */
   #onAuth(connection: ClientConnection, request: CurrentRequest): boolean {
     const r = this.#reader.reset(request.buffer, request.start, request.end);
     const { scheme, auth } = readAuthPacket(r);
@@ -454,7 +454,7 @@ export class Requests implements OrderClient {
     if (!pending.closes) this.#reading.later(connection);
   }
 
-  /** It must authenticate first: whatever else it sends ends the connection, pings included. */
+  /** Closes a connection that sends any request, even a ping, before it has authenticated. */
   #onUnauthenticated(connection: ClientConnection, request: CurrentRequest): boolean {
     const what = `${connection.address} after a ${opName(request.opcode)}`;
     this.#log('AuthenticationHelper', `Closing ${what}: it has not authenticated`);

@@ -9,11 +9,11 @@ import { Demand } from '../../ops/demand.ts';
 import type { Headroom } from '../headroom/headroom.ts';
 import { Level } from '../headroom/resource-headroom.ts';
 
-/** Fewer sessions are not what fills the memory. */
+/** With fewer sessions than this, sessions are not the cause of a memory shortage. */
 export const BRAKE_SESSIONS_MIN = 10_000;
 const MEMORY_PERIOD_MS = 1000;
 const DISK_PERIOD_MS = 10_000;
-/** The log entries that open and close one session. */
+/** The size of the log entries that open and close one session. */
 const SESSION_LOG_BYTES = 128;
 /** The fraction of the free disk space that one member's sessions may use at full speed. */
 const DISK_PART = 1 / 16;
@@ -29,7 +29,7 @@ export class SessionBrake {
   /** The addresses that have opened a session in the current period. */
   readonly #hosts = new Set<string>();
   #periodEndMs = 0;
-  /** What sessions have added to the log since small writes were last accepted. */
+  /** The bytes that sessions have added to the log since small writes were last accepted. */
   #loggedBytes = 0;
 
   constructor(headroom: Headroom, usesDisk: boolean) {

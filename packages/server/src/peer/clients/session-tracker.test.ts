@@ -8,7 +8,7 @@ import { SessionTracker } from './session-tracker.ts';
 
 const TICK_MS = 2000;
 const HI = 0x01000000;
-/** A process that is never late. */
+/** A process that never stalls. */
 const EVEN = { lostMs: 0 };
 
 function expired(tracker: SessionTracker, nowMs: number): number[] {
@@ -90,7 +90,7 @@ describe('SessionTracker', () => {
 describe('SessionTracker, time during which the server could not receive', () => {
   const TIMEOUT_MS = 4000;
 
-  /** When a silent session dies, where `lost` is called each 50 ms. */
+  /** Returns the time at which an idle session expires. Calls `lost` every 50 ms. */
   function deathMs(lost: (nowMs: number, pace: { lostMs: number }) => void, hearing?: Hearing) {
     const pace = { lostMs: 0 };
     const tracker = new SessionTracker(TICK_MS, pace, 0);

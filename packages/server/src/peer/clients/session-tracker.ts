@@ -18,7 +18,7 @@ import { LongMap } from '../../tree/long-map.ts';
 import type { Hearing } from '../../zab/hearing.ts';
 import type { MemberPace } from '../../zab/member-pace.ts';
 
-/** The source of a session's requests: a learner's connection or this server; by identity. */
+/** The source of a session's requests: a learner's link or this server. Compared by identity. */
 export type SessionOwner = object;
 
 /** A machine that is always busy must not keep the sessions of dead clients for ever. */
@@ -31,12 +31,12 @@ class TrackedSession {
   readonly hi: number;
   readonly lo: number;
   readonly timeoutMs: number;
-  /** The timeout negotiated at its last reconnection in this term; unlimited without one. */
+  /** The timeout negotiated at the last reconnection in this term; Infinity if there was none. */
   grantedMs: number = Number.POSITIVE_INFINITY;
   deadlineMs = 0;
-  /** The bucket it lies in, a multiple of the tick. */
+  /** The session's expiry bucket, a multiple of the tick. */
   bucketMs = 0;
-  /** Null until somebody claims it. */
+  /** Null until a server claims the session. */
   owner: SessionOwner | null = null;
   /** Belongs to the learner that reported the last touch; null for a local touch. */
   hearing: Hearing | null = null;
@@ -69,7 +69,7 @@ export class SessionTracker {
     return this.#sessions.size;
   }
 
-  /** Starts the clock of a session, new or taken over from another leader. */
+  /** Starts tracking a session that is new or was taken over from another leader. */
   track(hi: number, lo: number, timeoutMs: number, nowMs: number): void {
     if (this.#sessions.get(hi, lo) !== undefined) return;
     const session = new TrackedSession(hi, lo, timeoutMs);
@@ -148,7 +148,7 @@ export class SessionTracker {
     return session.owner === owner ? ErrorCode.OK : ErrorCode.SESSIONMOVED;
   }
 
-  /** A closeSession is on its way. */
+  /** Marks the session as closing while its closeSession is in flight. */
   close(hi: number, lo: number): void {
     const session = this.#sessions.get(hi, lo);
     if (session !== undefined) session.closing = true;

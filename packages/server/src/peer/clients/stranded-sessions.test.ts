@@ -6,7 +6,7 @@ import { makeZxid } from '@zabra/protocol';
 import type { Greeting } from '../fixture-client.test-kit.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
 
-/** What becomes of a client that nobody serves. */
+/** Attempts a handshake. Returns `served`, `expired`, or how the connection was closed. */
 function answerTo(fixture: ServerFixture, greeting: Greeting): string {
   const client = fixture.connect();
   client.greet(greeting);
@@ -36,7 +36,7 @@ describe('a standalone server that has lost its data', () => {
       return [...answers];
     };
     assert.deepEqual(tryFor(9000), ['cut']);
-    // Another server has it, perhaps.
+    // During this pause, another server may have served the client.
     fixture.pass(10_500);
     assert.deepEqual(tryFor(10_000), ['cut']);
     assert.deepEqual(tryFor(2000), ['cut', 'expired']);

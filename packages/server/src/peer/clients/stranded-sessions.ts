@@ -19,7 +19,7 @@ interface Search {
 }
 
 export class StrandedSessions {
-  /** By session, in the order of the last attempts. */
+  /** Keyed by session, and ordered by the time of the last attempt. */
   readonly #searches = new Map<string, Search>();
 
   /** Records an attempt by a client that has seen `zxid`. True if its session must expire. */

@@ -19,7 +19,7 @@ import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 const COUNT = 1000;
 const DATA = new Uint8Array(3);
-/** What the credentials `u:p` make of a client. */
+/** The digest identity for the credentials `u:p`. */
 const U_P = `u:${createHash('sha1').update('u:p').digest('base64')}`;
 
 interface Herd {
@@ -47,7 +47,7 @@ function herdOf(count = COUNT): Herd {
   return { fixture, writer, herd };
 }
 
-/** The change is applied, and the first turn of telling is over. */
+/** Applies the change and runs the first turn of notifications. */
 function change({ fixture, writer }: Herd): void {
   writer.setData(2, '/a', DATA);
   for (let turn = 0; turn < 10; turn++) {
@@ -57,7 +57,7 @@ function change({ fixture, writer }: Herd): void {
   assert.fail('The change is not made');
 }
 
-/** Beyond the handshake and the reply to its read. */
+/** Counts the clients that were sent more than the handshake and the reply to their read. */
 function toldCount({ herd }: Herd): number {
   return herd.filter(({ connection }) => connection.packetsSent > 2).length;
 }
@@ -148,7 +148,7 @@ describe('a herd of watchers', () => {
     const waiting = scene.herd.at(-1) as FixtureClient;
     scene.writer.setData(2, '/a', DATA);
     fixture.turn();
-    // Behind its own write, a read and a setWatches wait for their turn.
+    // A read and a setWatches are queued after the client's own write.
     waiting.create(5, '/w');
     fixture.turn();
     waiting.getData(6, '/a');

@@ -30,7 +30,7 @@ import { ServerFixture } from '../server-fixture.test-kit.ts';
 const ONE = Uint8Array.of(1);
 const TWO = Uint8Array.of(2);
 
-/** What tells a client of its own change, on a tree with /a and the client's ephemeral /e. */
+/** The events that a client gets for its own writes, on a tree with /a and its ephemeral /e. */
 const OWN_WRITES: readonly [opcode: number, body: Body, told: string[]][] = [
   [OpCode.create, createBody('/b'), ['1 /b', '4 /']],
   [OpCode.create2, createBody('/b'), ['1 /b', '4 /']],
@@ -82,7 +82,7 @@ describe('watches', () => {
       reader.getData(1, '/a', true);
       fixture.run();
       writer.setData(2, '/a', TWO);
-      // It asks in every turn that the write takes.
+      // The reader sends a request in every turn while the write is in flight.
       for (let xid = 2; xid < 2 + TURNS_MAX; xid++) {
         reader.request(xid, opcode, opcode === OpCode.sync ? pathBody('/a') : pathWatchBody('/a'));
         fixture.turn();
@@ -142,7 +142,7 @@ describe('watches', () => {
 /** More turns than a write takes from its client's socket to its reply. */
 const TURNS_MAX = 12;
 
-/** Of the znode or list in a reply, what the changes below change. */
+/** Formats the fields of a reply that the changes below affect. */
 function shown(opcode: number, { err, body }: Reply): string {
   if (err !== 'OK') return err;
   const r = new JuteReader().reset(body, 0, body.length);
@@ -158,7 +158,7 @@ const set: Act = (client) => client.setData(2, '/a', TWO);
 const breed: Act = (client) => client.create(2, '/a/c');
 const remove: Act = (client) => client.request(2, OpCode.delete, pathVersionBody('/a', -1));
 
-/** What is read with a watch, what another client does meanwhile, and what a reader sees then. */
+/** A read with a watch, another client's concurrent change, and the read's result afterwards. */
 const READ_AND_CHANGED: readonly [opcode: number, path: string, change: Act, after: string][] = [
   [OpCode.getData, '/a', set, 'version 1, 0 children'],
   [OpCode.getData, '/a', remove, 'NONODE'],

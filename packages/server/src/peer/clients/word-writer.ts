@@ -20,7 +20,7 @@ const PIECES_PER_TURN = 2000;
 const PIECES_STEP = 10;
 /** Characters per write. */
 const CHUNK_LENGTH = 16_384;
-/** Output of one connection above which its answer waits for the network, bytes. */
+/** A response pauses while its connection has more unsent output than this. */
 const OUTPUT_HIGH_BYTES = 1 << 18;
 
 interface Stream {

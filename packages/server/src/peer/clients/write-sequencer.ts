@@ -32,7 +32,7 @@ export interface Unanswered {
   /** Writes and syncs, in the order in which they were submitted; their bodies are kept. */
   readonly requests: readonly PendingRequest[];
   readonly revalidations: readonly Revalidation[];
-  /** They precede the requests. */
+  /** Upgrades are resubmitted before the requests. */
   readonly upgrades: readonly Upgrade[];
 }
 
@@ -58,13 +58,13 @@ export interface WriteSequencer {
   readonly isReadOnly: boolean;
   /** True if there is no other server that could be ahead of this one. */
   readonly isAlone: boolean;
-  /** A write of a client, or createSession. The request's bytes are read before it returns. */
+  /** Submits a client write or createSession. Consumes the request's bytes before returning. */
   submit(pending: PendingRequest, request: OpRequest): void;
-  /** createSession of a local session that becomes global; nobody waits for it. */
+  /** Submits the createSession that makes a local session global. No client awaits the result. */
   upgrade(request: OpRequest, timeoutMs: number): void;
-  /** Finished once everything committed before is applied here. */
+  /** Completes once this server has applied all transactions committed before the sync. */
   sync(pending: PendingRequest, request: OpRequest): void;
-  /** Checks whether the session of a reconnected client is alive; its password is verified. */
+  /** Checks whether a reconnected client's session is alive. The caller verified the password. */
   revalidate(connection: ClientConnection, hi: number, lo: number, timeoutMs: number): void;
   /** Adopts a session whose client was kept during a change of leader. */
   keep(session: ClientSession): void;
@@ -85,7 +85,7 @@ export interface OrderClient {
   ): void;
   /** The session has moved to another server, even if it still has a connection here. */
   onSessionMoved(hi: number, lo: number): void;
-  /** The record of such a move was applied; `unanswered` are all forwarded writes. */
+  /** A logged session move was applied. `unanswered` lists all forwarded writes in flight. */
   onMoveRecord(hi: number, lo: number, unanswered: Iterable<PendingRequest>): void;
   /** closeSession was applied, whoever asked for it. */
   onSessionClosed(hi: number, lo: number): void;

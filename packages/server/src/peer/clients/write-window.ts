@@ -8,14 +8,14 @@
  * building a long queue.
  */
 
-/** A connection with this many unanswered requests counts as pipelining for this long. */
+/** A connection with this many unanswered requests counts as pipelining for `PIPELINE_MS`. */
 export const PIPELINE_LENGTH = 32;
 export const PIPELINE_MS = 1000;
 export const WINDOW_MIN = 128;
 const PERIOD_MS = 100;
 /** The window applies for this long after the last write of a client that does not pipeline. */
 const PROTECTED_MS = 1000;
-/** The queue that is accepted: this many of the fastest commits, and at least the time. */
+/** The tolerated delay, as a multiple of the lowest commit latency; at least `QUEUE_MS_MIN`. */
 const ROUND_TRIPS = 3;
 const QUEUE_MS_MIN = 8;
 
@@ -25,7 +25,7 @@ export class WriteWindow {
   #count = 0;
   #protectedUntilMs = Number.NEGATIVE_INFINITY;
   #fastestMs = Number.POSITIVE_INFINITY;
-  /** In this period. */
+  /** The highest commit latency in the current period. */
   #slowestMs = 0;
 
   /** A write of a client of this server was applied. */

@@ -52,7 +52,7 @@ describe('topp', () => {
         ['multi', '/checked', 0.5],
       ],
     );
-    // Length, header, path and flag; length, header, data and Stat.
+    // Request: length, header, path and flag. Reply: length, header, data and Stat.
     assert.equal(paths[2]?.requestBytes, 5 * (4 + 8 + 11 + 1));
     assert.equal(paths[2]?.replyBytes, 5 * (4 + 16 + 50_004 + 68));
     assert.deepEqual(hosts, [{ host: '10.0.0.1', ...total }]);

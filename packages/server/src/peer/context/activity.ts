@@ -10,7 +10,7 @@ import { intAt } from './namespace-bytes.ts';
 import { Sampler } from './sampler.ts';
 
 export const WINDOW_MS = 2000;
-/** A request is as likely to be sampled as one more for each 4 KiB of its size. */
+/** For sampling, a request counts once, plus once for each 4 KiB of its size. */
 const UNIT_SHIFT = 12;
 /** Longer paths are truncated. */
 const PATH_BYTES_MAX = 256;
@@ -27,7 +27,7 @@ export interface ActivitySource {
 /** The numbers are estimates for all the requests that the sample stands for. */
 export interface Sample extends ActivitySource {
   readonly opcode: number;
-  /** Empty for a request without one. */
+  /** Empty if the request has no path. */
   readonly path: string;
   readonly requests: number;
   readonly requestBytes: number;
@@ -40,7 +40,7 @@ export interface ActivityWindow {
   readonly samples: readonly Sample[];
 }
 
-/** Their names are often unique, so they count towards the parent. */
+/** These operations count towards the parent, because child names are often unique. */
 const OF_CHILDREN: ReadonlySet<number> = new Set([
   OpCode.create,
   OpCode.create2,
@@ -50,7 +50,7 @@ const OF_CHILDREN: ReadonlySet<number> = new Set([
   OpCode.delete,
 ]);
 
-/** The bodies of all others, credentials among them, are never read. */
+/** Operations with a path. Other request bodies, which include credentials, are never read. */
 const WITH_PATH: ReadonlySet<number> = new Set([
   ...OF_CHILDREN,
   OpCode.exists,

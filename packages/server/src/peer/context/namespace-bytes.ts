@@ -27,7 +27,7 @@ export class NamespaceBytes {
   readonly #exists: (path: string) => boolean;
   #name: Uint8Array = new Uint8Array(0);
   #summary: Summary | null = null;
-  /** Names that were not in `summaries`, since it was last searched for deleted namespaces. */
+  /** Lookup misses in `summaries` since the last scan for deleted namespaces. */
   #missCount = 0;
 
   constructor(exists: (path: string) => boolean) {
@@ -41,7 +41,7 @@ export class NamespaceBytes {
     const first = start + 5;
     const last = Math.min(end, start + 4 + length, first + NAME_BYTES_MAX);
     if (buffer[start + 4] !== SLASH || first >= last) return;
-    // Without a summary it tries again, so that it gets room once namespaces are deleted.
+    // Retry an untracked namespace, so that it gets a slot once other namespaces are deleted.
     if (this.#summary === null || !this.#isSame(buffer, first, last)) {
       this.#change(buffer, first, last);
     }

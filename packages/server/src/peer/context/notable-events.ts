@@ -21,7 +21,7 @@ const TEXT_LENGTH_MAX = 300;
 const ROLES: readonly string[] = ['QuorumPeer', 'HandOver', 'Headroom'];
 /** Only warnings and errors of these sources are kept. */
 const FAULTS: readonly string[] = ['Leader', 'Learner', 'Recovery', 'Rollover', 'Scrub', 'Storage'];
-/** Another message of the same moment has the same information. */
+/** Messages that duplicate another message logged at the same time. */
 const REPEATED =
   /^(?:(?:LEADING|LOOKING)$|\w+ - LEADER ELECTION|No longer following|Stepping down)/;
 

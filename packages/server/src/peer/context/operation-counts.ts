@@ -2,11 +2,11 @@
 
 import { OpCode } from '@zabra/protocol';
 
-/** Operations have numbers from -11 on; those above the last are counted together with others. */
+/** Opcodes start at -11, so they are shifted. Those beyond the table wrap onto other slots. */
 const SHIFT = 16;
 const SLOTS = 256;
 
-/** Operations by the names of ZooKeeper's metrics; several forms of one have one name. */
+/** Opcodes by ZooKeeper metric name. The variants of an operation share a name. */
 export const OPERATIONS: readonly (readonly [name: string, ...opcodes: number[]])[] = [
   ['add_watch', OpCode.addWatch],
   ['check', OpCode.check],

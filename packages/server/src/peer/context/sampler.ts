@@ -15,7 +15,7 @@ const BLOCK_UNITS_MAX = 1 << 29;
 
 export class Sampler {
   readonly #prng: Prng;
-  /** Units up to and including the next point; at least 1 between calls. */
+  /** Units up to and including the next sampling point; at least 1 between calls. */
   #gap = 1;
   /** The size of the block that contains this point, and its units after the point. */
   #blockUnits = 1;
@@ -27,7 +27,7 @@ export class Sampler {
     this.#prng = new Prng(seed);
   }
 
-  /** How many events this one stands for; 0 for most. `units` is a positive integer. */
+  /** Returns the event's weight, or 0 if it is not sampled. `units` is a positive integer. */
   weigh(units: number): number {
     this.#gap -= units;
     return this.#gap > 0 ? 0 : this.#select(units);

@@ -33,7 +33,7 @@ import { ServerStats } from './server-stats.ts';
 import { StateRecovery } from './state-recovery.ts';
 import { MESSAGE_LENGTH_MAX } from './text-limits.ts';
 
-/** What a driver gives a new server. */
+/** The inputs that a driver provides to a new server. */
 export interface PeerSeed {
   /** Frozen: checked once by `config/`. */
   readonly config: PeerConfig;
@@ -70,7 +70,7 @@ export class ServerContext {
   #loadAtMs = 0;
   #snapshotLoadedAtMs = -1;
   #logQueueMs = 0;
-  /** Last transaction that a write to the log was counted for. */
+  /** The last zxid included in the log write statistics. */
   #countedZxid = 0;
   /** Timestamp of the last proposal received that is not yet on disk, ms; 0 for none. */
   proposedMs = 0;
@@ -102,7 +102,7 @@ export class ServerContext {
       (level, source, message) => this.log(level, source, message),
       this.prng.fork(),
     );
-    // The start of an epoch is not a transaction, so no replay passes it.
+    // The start of an epoch is not a transaction, so log replay never visits that zxid.
     const isTxn = (): boolean =>
       counterOf(this.state.lastProcessedZxid) > 0 && this.state.lastProcessedZxid > 0;
     this.disk.checkpointBy(() => (config.digestEnabled && isTxn() ? this.state.digest() : null));
@@ -140,7 +140,7 @@ export class ServerContext {
     this.ready.log(level, this.#thread, source, truncated(message, MESSAGE_LENGTH_MAX));
   }
 
-  /** For a line whose fields are bounded one by one: its last field must not be cut off. */
+  /** Logs a line without truncating it. The caller must limit the length of each field. */
   logWhole(level: LogLevel, source: string, line: string): void {
     this.ready.log(level, this.#thread, source, line);
   }
@@ -156,7 +156,7 @@ export class ServerContext {
     return result;
   }
 
-  /** How long ago, by the clocks of two members, the transaction at `start` was ordered, ms. */
+  /** Milliseconds since the transaction at `start` was ordered, subject to clock skew. */
   sinceOrder(buffer: Uint8Array, start: number): number {
     return Math.max(0, this.clock.wallMs - txnTimeMs(buffer, start));
   }

@@ -20,7 +20,7 @@ export interface HandshakeCounts {
   refused: number;
 }
 
-/** What the TLS code outside the machine reports. */
+/** Statistics from the TLS code, which runs outside the state machine. */
 export interface TlsStats {
   readonly handshakes: HandshakeCounts;
   /** For each TLS listener, the wall-clock time at which its certificates stop working. */
@@ -56,7 +56,7 @@ export class ServerStats {
   readonly propagationMs = new Summary();
   readonly proposalMs = new Summary();
   readonly ackMs = new Summary();
-  /** From the beginning of a learner's role until it serves. */
+  /** Time from becoming a learner until serving clients. */
   readonly syncTimeMs = new Summary();
   /** Event loop delay: how late a turn started. */
   readonly pauseMs = new Summary();
@@ -69,9 +69,9 @@ export class ServerStats {
   ttlNodesCreatedCount = 0;
   readonly readBytes: NamespaceBytes;
   readonly writtenBytes: NamespaceBytes;
-  /** From PROPOSAL to ACK, by the learner. */
+  /** Time from PROPOSAL to ACK, for each learner. */
   readonly learnerAckMs = new Map<string, Summary>();
-  /** Tokens that were missing at each connection (`connection_throttle_tokens`). */
+  /** The token bucket's deficit at each connection attempt (`connection_throttle_tokens`). */
   readonly connectionTokenDeficit = new Summary();
   /** How long requests were held, ms. */
   readonly throttleQueueTimeMs = new Summary();
@@ -100,7 +100,7 @@ export class ServerStats {
   lookingCount = 0;
   diffCount = 0;
   snapCount = 0;
-  /** DIFFs that began in log files. */
+  /** DIFFs whose first transactions were read from log files. */
   logDiffCount = 0;
   /** Terms that ended with a leadership transfer, by this server or its leader. */
   handOverCount = 0;
@@ -115,7 +115,7 @@ export class ServerStats {
   readonly expiries: TlsStats['expiries'] = new Map();
   /** Servers that failed SASL authentication at the quorum or election port. */
   quorumAuthFailureCount = 0;
-  /** Deletions that this server has ordered by itself. */
+  /** Deletions that this server initiated itself. */
   containersDeletedCount = 0;
   ttlNodesDeletedCount = 0;
   /** The process's open files, as last reported by the system; -1 is unknown. */
@@ -208,7 +208,7 @@ export class ServerStats {
     this.proposalBytes.reset();
   }
 
-  /** The AdminServer's `stat_reset`, which leaves the proposals alone. */
+  /** The AdminServer's `stat_reset`, which keeps the proposal statistics. */
   resetTraffic(): void {
     this.packetsReceived = 0;
     this.packetsSent = 0;

@@ -24,7 +24,7 @@ export class StateRecovery implements RecoverySink {
     this.#committed = committed;
   }
 
-  /** Also before each further snapshot that is tried: nothing of the last one may remain. */
+  /** Resets the state. Also called before each fallback snapshot, to discard the last attempt. */
   begin(): void {
     this.txnCount = 0;
     this.hasSnapshot = false;

@@ -17,10 +17,10 @@ const NO_SIZES = new Uint32Array(0);
 export class Summary {
   count = 0;
   sum = 0;
-  /** 0 while nothing was added, as `srvr` shows it. */
+  /** 0 if the summary is empty, as `srvr` reports it. */
   min = 0;
   max = 0;
-  /** -1 while nothing was added. */
+  /** -1 if the summary is empty. */
   last = -1;
   /** The count in each bucket; allocated on the first `add`. */
   #sizes: Uint32Array | null = null;
@@ -36,7 +36,7 @@ export class Summary {
     this.#sizes[step] = (this.#sizes[step] as number) + 1;
   }
 
-  /** 0 while nothing was added. */
+  /** 0 if the summary is empty. */
   get average(): number {
     return this.count === 0 ? 0 : this.sum / this.count;
   }

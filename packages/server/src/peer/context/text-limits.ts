@@ -6,7 +6,7 @@
 
 /** A path in `wchc`, `wchp`, `dump` and their AdminServer commands; a value of an audit line. */
 export const VALUE_LENGTH_MAX = 16_384;
-/** How much of a watched path is decoded for that, bytes. */
+/** How many bytes of a watched path are decoded for those reports. */
 export const VALUE_BYTES_MAX = bytesBeyond(VALUE_LENGTH_MAX);
 /** A log message. */
 export const MESSAGE_LENGTH_MAX = 16_384;
@@ -17,7 +17,7 @@ export const SCHEME_LENGTH_MAX = 128;
 /** The `user` field in all audit lines of a request but the first. */
 export const REPEATED_USER_LENGTH_MAX = 512;
 
-/** So many bytes of UTF-8 always decode to more than `length` units, all but the last intact. */
+/** A UTF-8 byte count that always decodes to more than `length` units, all but the last intact. */
 export function bytesBeyond(length: number): number {
   return 3 * length + 4;
 }

@@ -9,7 +9,7 @@ import { Demand } from '../../ops/demand.ts';
 import { type HeadroomLog, Level, mibText, ResourceHeadroom } from './resource-headroom.ts';
 
 const RESERVE_BYTES_MAX = 256 << 20;
-/** Of a small disk. */
+/** The fraction of a small disk that is reserved. */
 const RESERVE_PART = 1 / 20;
 /** The fraction of the remaining space for deletes that elections may borrow. */
 const LOAN_PART = 1 / 32;
@@ -23,7 +23,7 @@ export type SnapshotPurpose = 'regular' | 'purge' | 'repair';
 
 export interface Autopurge {
   readonly retainCount: number;
-  /** From the newest on. */
+  /** Newest first. */
   snapshotSizes(): readonly number[];
 }
 
@@ -50,16 +50,16 @@ export class DiskHeadroom extends ResourceHeadroom {
   #snapshotBytes = 0;
   #deletionBytes = 0;
   /**
-   * If other files have taken part of the space for deletes, elections may still borrow a little of
-   * it: until only this much is free. Null while the space for deletes is intact.
+   * If other files have taken part of the space for deletes, elections may still use a little of
+   * it, until free space falls to this floor. Null while the space for deletes is intact.
    */
   #loanFloorBytes: number | null = null;
-  /** Sizes of the snapshots, from the newest on, if space is scarce enough for them to matter. */
+  /** Snapshot sizes, newest first. Collected only if space is scarce enough for them to matter. */
   #snapshotSizes: readonly number[] = [];
-  /** What will be free in dataDir after the snapshots that the last report does not show whole. */
+  /** Expected free space in dataDir after snapshots that the last report does not fully include. */
   #afterSnapshotBytes = Number.POSITIVE_INFINITY;
   isWritingSnapshot = false;
-  /** The snapshots that precede an early purge have begun, so the log must leave room for all. */
+  /** The series of snapshots before an early purge has begun; the log must leave space for it. */
   isInSeries = false;
   /** Null without autopurge. */
   readonly #purge: Autopurge | null;
@@ -81,7 +81,7 @@ export class DiskHeadroom extends ResourceHeadroom {
     return Math.min(this.seriesBytes, KEPT_SNAPSHOTS_MAX * this.#snapshotBytes);
   }
 
-  /** Of the fuller disk, as the system last reported it; -1 if unknown. */
+  /** The last reported free space of the fuller disk; -1 if unknown. */
   get freeBytes(): number {
     const spaces = this.#spaces;
     return spaces === null ? -1 : Math.min(spaces.log.freeBytes, spaces.snap.freeBytes);
@@ -96,16 +96,16 @@ export class DiskHeadroom extends ResourceHeadroom {
     return this.level === Level.FULL ? this.refusalsAfter(0) : 0;
   }
 
-  /** The demands that it cannot afford once the writes in flight have been logged. */
+  /** The kinds of writes (`Demand`) to refuse once the writes in flight have been logged. */
   refusalsAfter(inFlightBytes: number): number {
     const isFull = this.level === Level.FULL || inFlightBytes > this.headroomBytes;
     if (this.#spaces === null || !isFull) return 0;
     const { log } = this.#spaces;
     const freeBytes = this.#logFreeBytes(this.#spaces) - inFlightBytes;
-    /** `demand`, unless that part of the reserve is left beside `keptBytes`. */
+    /** Returns `demand` if less than `part` of the reserve is free beyond `keptBytes`, else 0. */
     const below = (part: number, keptBytes: number, demand: number): number =>
       freeBytes - keptBytes < part * reserveOf(log) ? demand : 0;
-    // Rewrites must not take the room of the snapshots after which a purge ends the refusal.
+    // Rewrites must leave space for the snapshots that let a purge free the disk.
     const isPurging = this.#isPurgingLogDisk(this.#spaces);
     const isOnLoan = freeBytes > (this.#loanFloorBytes ?? Number.POSITIVE_INFINITY);
     return (
@@ -138,7 +138,7 @@ export class DiskHeadroom extends ResourceHeadroom {
     this.loggedBytes = unwrittenBytes;
   }
 
-  /** Its space counts as used from now on. */
+  /** Called when a snapshot starts. Its full size counts as used from now on. */
   onSnapshot(bytes: number): void {
     if (this.#spaces === null) return;
     const { freeBytes } = this.#spaces.snap;
@@ -147,7 +147,7 @@ export class DiskHeadroom extends ResourceHeadroom {
     this.isWritingSnapshot = true;
   }
 
-  /** `deletionBytes` is what it would take in the log to delete the tree. */
+  /** `deletionBytes` is the log space needed to delete the whole tree. */
   measure(snapshotBytes: number, deletionBytes: number): void {
     if (this.#spaces === null) return;
     const { log, snap, isShared } = this.#spaces;
@@ -158,7 +158,7 @@ export class DiskHeadroom extends ResourceHeadroom {
     const ofLog = freeBytes - reserveOf(log) - deletionBytes;
     const ofSnap = this.#snapFreeBytes(this.#spaces) - this.#keptBytes - reserveOf(snap);
     const reserve = reserveOf(ofLog < ofSnap ? log : snap);
-    // A low disk starts the series, which must still fit then. One that never fits is ignored.
+    // The series starts when the disk is low and must still fit then, unless it can never fit.
     const { seriesBytes } = this;
     const unkeptBytes = seriesBytes < snap.sizeBytes ? seriesBytes - this.#keptBytes : 0;
     const lowBytes = 2 * reserve + snapshotBytes + (isShared ? unkeptBytes : 0);
@@ -169,21 +169,21 @@ export class DiskHeadroom extends ResourceHeadroom {
   /** Whether the log is about to fill its disk, or to leave no room for a snapshot. */
   isLogCrowding(snapshotBytes: number): boolean {
     const spaces = this.#spaces;
-    // The space that its own snapshots take is about to be freed by a purge.
+    // A purge is about to free the space that this server's snapshots use.
     const isPurging = this.isInSeries || Number.isFinite(this.#afterSnapshotBytes);
     if (spaces === null || isPurging) return false;
     const neededBytes = spaces.isShared ? snapshotBytes + REPAIR_SPARE_BYTES : 0;
     return this.#logFreeBytes(spaces) < neededBytes + reserveOf(spaces.log) / 2;
   }
 
-  /** Null if a snapshot of that size would leave the log enough, and at least `logBytes`. */
+  /** Returns null if the snapshot leaves enough space for the log, and at least `logBytes`. */
   whyNoSnapshot(bytes: number, purpose: SnapshotPurpose, logBytes = 0): string | null {
     const spaces = this.#spaces;
     if (spaces === null) return null;
     const reserve = reserveOf(spaces.log);
     const spareBytes = {
       regular: Math.max(reserve / 2, logBytes),
-      // For what is logged meanwhile. After deletes, a small snapshot can free the whole disk.
+      // Space for concurrent log writes. After deletes, a small snapshot can free the whole disk.
       purge: Math.max(Math.min(reserve / 4, PURGE_SPARE_BYTES + bytes / 4), logBytes),
       repair: REPAIR_SPARE_BYTES,
     };
@@ -210,7 +210,7 @@ export class DiskHeadroom extends ResourceHeadroom {
     return `${places.join(', ')}. The server reserves ${kept}${forLog}. ${remedy}`;
   }
 
-  /** What ending the refusal takes of the log's disk: deletes, or a series while it still fits. */
+  /** Space needed to free the log's disk: for deletes, or a snapshot series if that still fits. */
   #remedyBytes(spaces: DiskSpaces): number {
     const hasSeries =
       this.#isPurgingLogDisk(spaces) && this.whyNoSnapshot(this.seriesBytes, 'purge') === null;

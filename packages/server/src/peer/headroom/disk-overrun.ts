@@ -13,7 +13,7 @@ import type { Headroom } from './headroom.ts';
 
 /** The time that the leader has to react to a report. */
 const REACTION_MS = 250;
-/** Of the disk's reserve. Less traffic than this is no danger yet. */
+/** A fraction of the disk's reserve. Logging less than this is not yet dangerous. */
 const LOGGED_PART = 1 / 8;
 
 export class DiskOverrun {
@@ -38,7 +38,7 @@ export class DiskOverrun {
     const isIgnored =
       nowMs >= this.#since.ms + REACTION_MS &&
       appliedCost > this.#since.cost + disk.reserveBytes * LOGGED_PART;
-    // The end of the reserve leaves no time to wait.
+    // Do not wait if the reserve is almost used up.
     const isUrgent = (unheeded & Demand.NEUTRAL) !== 0 && (disk.refusals & Demand.RESERVE) !== 0;
     const isDue = (isIgnored || isUrgent) && headroom.needsLogReplaced;
     return isDue ? 'the transaction log has almost filled the disk' : null;

@@ -9,7 +9,7 @@
 
 import { SMALL_BYTES_MAX } from '../../ops/demand.ts';
 
-/** A connection with so many failures in a row gets one write a second. */
+/** After this many consecutive failures, a connection is limited to one write per second. */
 export const FAILURES_MAX = 100;
 const RETRY_MS = 1000;
 const LARGE_RETRY_MS = 60_000;
@@ -23,7 +23,7 @@ interface Failures {
 }
 
 export class FailingWrites {
-  /** The log space that all failures took, at most. The owner resets it when the disk has room. */
+  /** An upper bound on the log space used by failures. The owner resets it when space is free. */
   totalBytes = 0;
   readonly #byConnection = new WeakMap<object, Failures>();
   readonly #nextReconfigMs = { failing: 0, other: 0 };
@@ -58,7 +58,7 @@ export class FailingWrites {
     return true;
   }
 
-  /** A write that is admitted uses up the connection's try. */
+  /** An admitted write uses up the connection's attempt for this interval. */
   admits(connection: object, nowMs: number): boolean {
     const failures = this.#byConnection.get(connection);
     if (failures === undefined || failures.count < FAILURES_MAX) return true;

@@ -66,7 +66,7 @@ export class HeadroomFixture extends ServerFixture {
     for (const op of [create('/small', 10), create('/large', 10_000)]) this.ask(op);
   }
 
-  /** Of a multi: the result of its first part. */
+  /** Sends a request and returns its result. For a multi, returns that of the first operation. */
   ask([opcode, write]: Op, client: FixtureClient = this.user): string {
     client.request(++this.#xid, opcode, write);
     this.run();

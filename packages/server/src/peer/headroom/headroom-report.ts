@@ -16,7 +16,7 @@ export class HeadroomReport {
   readonly #headroom: Headroom;
   readonly #send: (refusals: number, slackBytes: number) => void;
   #version = -1;
-  /** What the leader assumes. */
+  /** The last report, on which the leader bases its estimate. */
   #told = { refusals: 0, slackBytes: Number.POSITIVE_INFINITY, atCost: 0 };
 
   constructor(headroom: Headroom, send: (refusals: number, slackBytes: number) => void) {

@@ -26,23 +26,23 @@ import { UnrestoredSessions } from './unrestored-sessions.ts';
 
 const MEASURE_MS = 100;
 const MEASURE_COST_MIN = 16 * 1024;
-/** Memory of a watch beside its path, approximately. */
+/** The approximate memory of a watch, excluding its path. */
 const WATCH_BYTES = 48;
 /** A connection with fewer watches, on short paths, may use the reserve. */
 export const RESERVE_WATCHES_MAX = 100;
 const RESERVE_PATH_BYTES_MAX = 1024;
-/** Parts of the capacity: what watches may have in a full server, and leave for writes. */
+/** Fractions of the capacity: the watches' share on a full server, and a margin for writes. */
 const WATCH_SHARE = 1 / 8;
 const WATCH_MARGIN = 1 / 20;
-/** Of the capacity. Removing fewer watches would not save a member. */
+/** Shedding watches cannot save a member if they use less than this fraction of the capacity. */
 const SHED_WATCHES_PART = 1 / 16;
-/** Of the capacity. Beyond it, a full server disconnects the clients with most watches. */
+/** If watches exceed this fraction of the capacity, a full server closes the largest watchers. */
 const CROWDING_WATCHES_PART = 1 / 3;
-/** Of the capacity. A connection whose watches use more is a large watcher. */
+/** A connection whose watches exceed this fraction of the capacity is a large watcher. */
 const LARGE_WATCHER_PART = 1 / 64;
 /** How long a member may delay writes while it finishes its purge. */
 const PURGE_WAIT_MS = 60_000;
-/** Of the disk's reserve: what one member's failed writes may use before it checks deletes. */
+/** Once failed writes have used this fraction of the disk's reserve, deletes get a dry run. */
 const FAILED_PART = 1 / 32;
 const REFUSAL_LOG_MS = 60_000;
 
@@ -55,7 +55,7 @@ export class Headroom {
   readonly disk: DiskHeadroom;
   readonly memory: MemoryHeadroom;
   readonly unrestored = new UnrestoredSessions();
-  /** The demands that are refused now, by the decision of the leader or a standalone server. */
+  /** The kinds of writes (`Demand`) that the leader or standalone server currently refuses. */
   refusals = 0;
   /** Rises with each measurement. */
   version = 0;
@@ -69,15 +69,15 @@ export class Headroom {
   /** `-Xmx` or `zabra.memory`, which only warn; 0 for none. */
   readonly #budgetBytes: number;
   #isOverBudget = false;
-  /** Includes what this server has proposed and not applied yet. */
+  /** The running cost, including transactions that this server has proposed but not applied. */
   #orderedCost = 0;
-  /** What those transactions add to the log. */
+  /** The log bytes of those unapplied transactions. */
   #inFlightBytes = 0;
   /** Beyond this cost, the writes in flight would use up the headroom. */
   #costMax = Number.POSITIVE_INFINITY;
   #measureAtMs = 0;
   #measureAtCost = 0;
-  /** What new watches may add before the next measurement. */
+  /** The bytes that new watches may add before the next measurement. */
   #watchAllowance = Number.POSITIVE_INFINITY;
   /** The estimated memory of all watches except those of large watchers. */
   #smallWatchersBytes = 0;
@@ -87,7 +87,7 @@ export class Headroom {
   readonly #passes = new RefusalPasses();
   #measuredSnapshotBytes = 0;
   #growthRefusedMs = Number.NEGATIVE_INFINITY;
-  /** What replacing the log with a snapshot would free at least; unknown at first. */
+  /** The minimum space freed by replacing the log with a snapshot; initially unknown. */
   #replaceableBytes = Number.POSITIVE_INFINITY;
 
   constructor(
@@ -101,7 +101,7 @@ export class Headroom {
     this.#budgetBytes = config.memoryBudgetBytes;
     this.#hasAutopurge = config.autopurgeIntervalMs > 0;
     this.#log = log;
-    // The size that a compressed one will have is unknown, but it replaces another of that size.
+    // A new snapshot's compressed size is unknown, but it replaces one of about the same size.
     const sizeOf = ({ name }: { name: string }): number =>
       /\.(gz|snappy)$/.test(name) ? database.snapshotBytes : reader.sizeBytes('snap', name);
     const snapshotSizes = (): number[] => surveyDirectories(reader).snapshots.map(sizeOf);
@@ -110,17 +110,17 @@ export class Headroom {
     this.memory = new MemoryHeadroom(log);
   }
 
-  /** The demands that this server cannot afford. */
+  /** The kinds of writes (`Demand`) for which this server has no space. */
   get ownRefusals(): number {
     return this.disk.refusals | this.memory.refusals;
   }
 
-  /** The cost that this server can still take. */
+  /** The transaction cost that this server can still accept. */
   get slackBytes(): number {
     return Math.max(0, Math.min(this.disk.slackBytes, this.memory.slackBytes));
   }
 
-  /** False: no write needs to be judged. */
+  /** If false, writes need no headroom check. */
   get isRefusing(): boolean {
     return this.refusals !== 0 || this.#orderedCost > this.#costMax;
   }
@@ -182,7 +182,7 @@ export class Headroom {
     if (this.refusals === 0 || snapshotBytes < this.#measuredSnapshotBytes)
       this.#passes.onProgress();
     this.#measuredSnapshotBytes = snapshotBytes;
-    // Only a znode that can be listed can be emptied.
+    // Reserve memory for the longest child list: clients must list children to delete them.
     const listBytes = this.memory.roomFor(tree.nodes.large.longestListBytes);
     const closingBytes = this.memory.roomFor(closingBytesOf(this.#database));
     this.memory.measure(dataBytes + listBytes + closingBytes, watches.bytes, aclBytesOf(tree));
@@ -221,7 +221,7 @@ export class Headroom {
     this.#growthRefusedMs = this.#nowMs;
   }
 
-  /** Until the log has grown again. */
+  /** Postpones replacing the log with a snapshot until the log has grown again. */
   postponeLogReplacement(): void {
     this.#replaceableBytes = 0;
   }
@@ -233,7 +233,7 @@ export class Headroom {
     this.#costMax = Number.POSITIVE_INFINITY;
   }
 
-  /** `who` names the members that are short, for the log. */
+  /** `who` names the members that are short of space, for the log message. */
   decide(refusals: number, costMax: number, who: string): void {
     const wasRefusing = this.refusals !== 0;
     if ((refusals & ~this.refusals & Demand.DELETION) !== 0) {
@@ -249,8 +249,8 @@ export class Headroom {
   }
 
   /**
-   * For a client's own server. With autopurge, a few refused writes go to the leader, and are
-   * logged.
+   * Checks a write on the server that the client is connected to. With autopurge, a few writes that
+   * would be refused are still passed to the leader, and reach the transaction log.
    */
   refusesEarly(request: OpRequest, connection: object): boolean {
     if (this.#isFutile(request, connection)) {
@@ -285,7 +285,7 @@ export class Headroom {
     return (this.refusals & Demand.NEUTRAL) !== 0 && !failing.admits(connection, this.#nowMs);
   }
 
-  /** For whoever orders writes, and knows those in flight. Counts the write if it is refused. */
+  /** The sequencer's check, which accounts for writes in flight. Counts refused writes. */
   refusesWrite(request: OpRequest, pending: PendingChanges): boolean {
     const isRefused = this.#isRefused(request, pending);
     if (isRefused) this.refusedWriteCount++;
@@ -300,7 +300,7 @@ export class Headroom {
     return (demandOf(this.#database, request, pending) & refusals) !== 0;
   }
 
-  /** Counts the refusal otherwise. `isRestored`: the watches of a reconnecting client. */
+  /** Counts each refusal. `isRestored` is true for the watches of a reconnecting client. */
   admitsWatches(watcherId: number, pathBytes: number, count: number, isRestored: boolean): boolean {
     if (this.#watchAllowance < 0) this.measure();
     const { memory } = this;
@@ -313,7 +313,7 @@ export class Headroom {
     return isAdmitted;
   }
 
-  /** Logs the refusal otherwise. */
+  /** Whether there is memory for a large reply. Logs refusals at a limited rate. */
   admitsBuffer(bytes: number): boolean {
     if (this.memory.allocate(bytes)) return true;
     if (this.#nowMs < this.#listLogAtMs) return false;

@@ -11,15 +11,15 @@ import { type HeadroomLog, Level, mibText, ResourceHeadroom } from './resource-h
 
 const MIB = 1 << 20;
 const BUFFER_BYTES_MIN = 4 * MIB;
-/** Parts of the limit. */
+/** Fractions of the memory limit. */
 const RESERVE_PART = 1 / 16;
 const PRESSED_PART = 0.92;
 const RELIEVED_PART = 0.88;
 const GROWN_PART = 0.94;
 const ALLOCATED_PART = 0.97;
-/** Of the capacity. With less data, what was freed is contiguous enough to be reused. */
+/** Below this fraction of the capacity, freed memory is contiguous enough to be reused. */
 const FRAGMENTED_PART = 1 / 4;
-/** Of the JavaScript heap's limit, which is far below the memory limit. */
+/** The share of ACLs in the JavaScript heap limit, which is far below the memory limit. */
 const ACL_HEAP_PART = 1 / 2;
 /** Enough for an operator's commands. */
 const SCARCE_CONNECTIONS = 4;
@@ -29,13 +29,13 @@ export interface MemorySample {
   /** Where the limit comes from, for messages. */
   readonly source: string;
   readonly residentBytes: number;
-  /** Of heap and buffers. It falls when memory is freed, which the resident size need not. */
+  /** Heap plus buffers. This falls when memory is freed, whereas the resident size may not. */
   readonly allocatedBytes: number;
   /** The limit of the JavaScript heap, if there is one. */
   readonly heapLimitBytes?: number;
 }
 
-/** What data and watches may use of a limit. */
+/** The memory available for data and watches under the given limit. */
 export function capacityOf(limitBytes: number): number {
   const keptBytes = Math.min(96 * MIB + limitBytes / 5, 768 * MIB + limitBytes / 20);
   return Math.floor(Math.max(limitBytes - keptBytes, limitBytes / 4));
@@ -48,36 +48,36 @@ export class MemoryHeadroom extends ResourceHeadroom {
   usedBytes = 0;
   watchBytes = 0;
   #sample: MemorySample | null = null;
-  /** The sample at which the process was too large, while that lasts. */
+  /** The sample that showed memory pressure; null once the pressure has ended. */
   #pressed: MemorySample | null = null;
   /** Up to this size the process reuses memory that it has freed. */
   #pressedResidentBytes = 0;
-  /** Granted by `allocate` since the sample. */
+  /** Bytes granted by `allocate` since the last sample. */
   #grantedBytes = 0;
   #usedAtSampleBytes = 0;
-  /** The fraction of their part of the heap that ACLs use. */
+  /** The fraction of the ACL heap budget that is in use. */
   #aclRatio = 0;
 
   constructor(log: HeadroomLog) {
     super('Memory', log);
   }
 
-  /** The process is close to its limit, whatever the data needs. */
+  /** Whether the process is close to its memory limit, regardless of the data size. */
   get isPressed(): boolean {
     return this.#pressed !== null;
   }
 
-  /** What output and snapshots may use beside the data. */
+  /** The memory available for output and snapshots, in addition to the data. */
   get spareBytes(): number {
     return this.limitBytes * RESERVE_PART + Math.max(0, this.headroomBytes);
   }
 
-  /** For all clients together, of input and of output each. Copies take three times as much. */
+  /** The limit for all clients' input, and likewise output. Copies use three times as much. */
   get bufferBytesMax(): number {
     return Math.max(BUFFER_BYTES_MIN, this.spareBytes / 3);
   }
 
-  /** For what waits for one learner, or for the disk. */
+  /** The size limit of the queue for one learner, or for the disk. */
   get queueBytesMax(): number {
     return Math.max(2 * BUFFER_BYTES_MIN, this.bufferBytesMax / 2);
   }
@@ -113,7 +113,7 @@ export class MemoryHeadroom extends ResourceHeadroom {
     return isLocal || part <= ALLOCATED_PART ? SCARCE_CONNECTIONS : 0;
   }
 
-  /** What counts as data so that an operation of this size can run. The reserve has the rest. */
+  /** The bytes to count as data so that an operation of this size fits, given half the reserve. */
   roomFor(bytes: number): number {
     return Math.max(0, bytes - (this.limitBytes * RESERVE_PART) / 2);
   }
@@ -159,7 +159,7 @@ export class MemoryHeadroom extends ResourceHeadroom {
     this.setHeadroom(this.isPressed ? Math.min(free, 0) : free, thresholds);
   }
 
-  /** The holes between large znodes may not fit new ones, so these may all enlarge the process. */
+  /** New znodes may not fit the gaps between large ones, so each may enlarge the process. */
   #growableBytes({ limitBytes, residentBytes }: MemorySample): number {
     const grownBytes = residentBytes + Math.max(0, this.usedBytes - this.#usedAtSampleBytes);
     const isAtRisk =

@@ -67,7 +67,7 @@ export class QuorumHeadroom {
     }
     const isQuorumFull = (refusals & Demand.GROWING) !== 0;
     if (isQuorumFull) own.onQuorumFull();
-    // Equal disks differ by the snapshots and purges that their members have made so far.
+    // Disks of equal size differ in free space, depending on each member's snapshots and purges.
     if (isQuorumFull || own.mayAwaitPurge || own.isDiskRunningOut) {
       for (const { headroom } of followers) refusals |= headroom.refusals & LOG_DEMANDS;
       if ((refusals & LOG_DEMANDS) !== 0) refusals |= Demand.GROWING;

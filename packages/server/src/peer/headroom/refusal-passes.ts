@@ -10,7 +10,7 @@
  */
 
 const PAUSE_MS = 1000;
-/** So many passes follow each other without a longer pause. */
+/** How many writes may pass before the interval starts to grow. */
 const PROMPT_PASSES = 4;
 
 export class RefusalPasses {

@@ -18,9 +18,9 @@ export function mibText(bytes: number): string {
 }
 
 export interface Thresholds {
-  /** Less headroom than this is low. */
+  /** The level is LOW below this headroom. */
   readonly lowBytes: number;
-  /** A level is left only with this much more headroom than it began at. */
+  /** Hysteresis: to leave a level, headroom must exceed its threshold by this much. */
   readonly marginBytes: number;
 }
 
@@ -36,13 +36,13 @@ export abstract class ResourceHeadroom {
     this.#log = log;
   }
 
-  /** The demands that this server cannot afford (`Demand`). */
+  /** The kinds of writes (`Demand`) for which this server has no space. */
   abstract get refusals(): number;
 
-  /** What writes in flight may still add: the headroom and a part of the reserve. */
+  /** The bytes that writes in flight may still add: the headroom plus part of the reserve. */
   abstract get slackBytes(): number;
 
-  /** The figures, and what an operator can do. */
+  /** Describes the current usage and the operator's remedies. */
   protected abstract describe(): string;
 
   protected setHeadroom(bytes: number, { lowBytes, marginBytes }: Thresholds): void {

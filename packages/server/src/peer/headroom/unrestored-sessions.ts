@@ -11,7 +11,7 @@ import { int64Hex } from '@zabra/protocol';
 const FORGET_MS = 30_000;
 
 export class UnrestoredSessions {
-  /** The first and last refusal of each session. The insertion order is that of the last ones. */
+  /** The first and last refusal time of each session, ordered by the last refusal. */
   readonly #refusals = new Map<string, { firstMs: number; lastMs: number }>();
 
   onRefused(hi: number, lo: number, nowMs: number): void {

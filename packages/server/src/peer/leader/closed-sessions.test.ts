@@ -1,4 +1,4 @@
-/** What a leader remembers of sessions that have ended. */
+/** Tests the leader's record of closed sessions. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

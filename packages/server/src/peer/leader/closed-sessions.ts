@@ -14,7 +14,7 @@
 const COUNT_MAX = 100_000;
 
 export class ClosedSessions {
-  /** In the order of their ends. */
+  /** In the order in which the sessions closed. */
   readonly #keys = new Set<string>();
   readonly #countMax: number;
 

@@ -55,7 +55,7 @@ const NO_BODY = new Uint8Array(0);
 const NO_IDENTITIES: readonly Id[] = [];
 
 export class LeaderSequencer implements WriteSequencer, CommitSink {
-  /** What is ordered here is proposed at once. */
+  /** Requests are proposed immediately, so they are never resubmitted. */
   readonly keepsBodies: boolean = false;
   readonly isReadOnly = false;
   readonly #server: ServerContext;
@@ -66,9 +66,9 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
   readonly #origins = new RingQueue<PendingRequest | null>();
   readonly #reader = new JuteReader();
   readonly #own = new CurrentRequest();
-  /** Null where there are no local sessions. */
+  /** Null if local sessions are disabled. */
   readonly #closed: ClosedSessions | null;
-  /** The memory that this server's own closes take until `#lastCloseZxid` is applied. */
+  /** Memory used by server-initiated session closes until `#lastCloseZxid` is applied. */
   #closingBytes = 0;
   #lastCloseZxid = 0;
   readonly #deadOwners = new RingQueue<readonly [hi: number, lo: number]>();
@@ -155,7 +155,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     this.#order(this.#own, null, before);
   }
 
-  /** No other server can have claimed it yet. It keeps its negotiated timeout. */
+  /** No other server can have claimed the session yet. It keeps its negotiated timeout. */
   keep({ hi, lo, timeoutMs }: ClientSession): void {
     this.#tracker.check(hi, lo, this);
     this.#tracker.touch(hi, lo, timeoutMs, this.#server.nowMs());
@@ -166,7 +166,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     return this.#tracker.check(hi, lo, owner) !== ErrorCode.SESSIONMOVED;
   }
 
-  /** A session that moved may be closed from where it was; anything else ends the connection. */
+  /** A moved session's old connection may send closeSession. Any other request disconnects it. */
   touch(session: ClientSession, opcode: number): boolean {
     const { hi, lo, timeoutMs, hasMoved, connection } = session;
     if (!this.#tracker.touch(hi, lo, timeoutMs, this.#server.nowMs())) return false;

@@ -181,7 +181,7 @@ describe('a session of a learner', () => {
     pass(fixture, link, 4000, [[1, 4000]]);
     assert.equal(fixture.peer.status().role, 'leader');
     assert.equal(revalidate(fixture, link, 1, 4000), true);
-    // It dies all the same when nothing is heard of it.
+    // The session still expires without touches.
     pass(fixture, link, 8000);
     assert.equal(revalidate(fixture, link, 1, 4000), false);
   });

@@ -34,7 +34,7 @@ export class Leading extends RoleHost implements LeaderHost {
   readonly leader: Leader;
   /** Null until a quorum follows. */
   order: LeaderSequencer | null = null;
-  /** The highest epoch that a member which cannot follow us has promised; 0: there is none. */
+  /** The highest accepted epoch of a member that cannot follow this leader; 0 for none. */
   outgrownByEpoch = 0;
   /** The end of the history when this term began. */
   readonly #startZxid: number;
@@ -88,7 +88,7 @@ export class Leading extends RoleHost implements LeaderHost {
   }
 
   onDisputed(isDisputed: boolean): void {
-    // Followers that agree with us make a quorum, so we may serve.
+    // An established leader may keep serving: the followers that agree with it form a quorum.
     this.server.state.agreement.isDisputed = isDisputed && !this.leader.established;
   }
 
@@ -157,7 +157,7 @@ export class Leading extends RoleHost implements LeaderHost {
     super.onCommitted(proposal);
   }
 
-  /** What is logged and not committed, oldest first. */
+  /** The proposals that are logged but not committed, oldest first. */
   unapplied(): Iterable<Proposal> {
     return this.leader.broadcast?.outstanding() ?? [];
   }
@@ -181,7 +181,7 @@ export class Leading extends RoleHost implements LeaderHost {
     const { hearing } = learner;
     const isClaimed = this.order?.claim(learner, sessionHi, sessionLo, timeoutMs, hearing) ?? false;
     this.leader.sync(() => {
-      // A local session that became global just now is known by this time.
+      // By now, the session table includes a local session that was just upgraded.
       answer(isClaimed && this.server.state.database.sessions.has(sessionHi, sessionLo));
     });
   }
@@ -209,7 +209,7 @@ export class Leading extends RoleHost implements LeaderHost {
   }
 
   onLearnerGone(_learner: LearnerOwner): void {
-    // Its sessions keep their deadlines: they move to another member or expire.
+    // The learner's sessions keep their deadlines: they move to another member or expire.
   }
 
   get #context(): ReconfigContext {

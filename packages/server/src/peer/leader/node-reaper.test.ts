@@ -35,7 +35,7 @@ function container(client: FixtureClient, path: string): void {
   });
 }
 
-/** So many in one chunk. */
+/** Sends `count` container creates in one chunk. */
 function containers(client: FixtureClient, count: number): void {
   const parts: Uint8Array[] = [];
   const send = client.sendRaw;

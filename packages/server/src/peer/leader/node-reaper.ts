@@ -11,11 +11,11 @@ import type { DataTree } from '../../tree/data-tree.ts';
 import type { ReaperConfig } from '../api/reaper-config.ts';
 import type { ServerContext } from '../context/server-context.ts';
 
-/** Znodes looked at in one turn: less than a millisecond. */
+/** Znodes examined per turn, which takes less than a millisecond. */
 const LOOKS_PER_TURN = 10_000;
 /** Maximum deletions in one turn, even when catching up. */
 const DELETIONS_PER_TURN = 200;
-/** A sweep that was held up catches up with no more than this, ms. */
+/** The maximum lost time that a delayed sweep makes up for. */
 const CATCH_UP_MS = 100;
 const MINUTE_MS = 60_000;
 
@@ -31,12 +31,12 @@ export class NodeReaper {
   readonly #body = new JuteWriter(256);
   readonly #request = new CurrentRequest();
   #nextSweepMs: number;
-  /** When the pace allows the next deletion. */
+  /** When the rate limit allows the next deletion. */
   #nextDeletionMs = 0;
   /** The znodes of the current sweep, containers first; empty between sweeps. Zeros are skipped. */
   #containers: Uint32Array = NO_REFS;
   #ttls: Uint32Array = NO_REFS;
-  /** How many of both have been looked at. */
+  /** How many znodes of the two lists have been examined. */
   #position = 0;
   #containersDeleted = 0;
   #ttlsDeleted = 0;
@@ -121,7 +121,7 @@ export class NodeReaper {
   #isUnused(tree: DataTree, ref: number): boolean {
     const { nodes } = tree;
     if (!tree.containers.has(ref) || nodes.childCount(ref) > 0) return false;
-    // A cversion of 0 had no child yet: its owner may be about to create one.
+    // A container with cversion 0 has never had a child. Its owner may be about to create one.
     if (nodes.cversion(ref) > 0) return true;
     const { neverUsedMsMax } = this.#config;
     return neverUsedMsMax > 0 && this.#ageMs(tree, ref) > neverUsedMsMax;
@@ -134,7 +134,7 @@ export class NodeReaper {
     return ttlMs > 0 && this.#ageMs(tree, ref) > ttlMs;
   }
 
-  /** Since it was created or its data written; wall clocks may differ between leaders. */
+  /** Time since the znode was created or its data was set. Leaders' wall clocks may differ. */
   #ageMs(tree: DataTree, ref: number): number {
     return this.#server.wallMs() - tree.nodes.mtimeMs(ref);
   }

@@ -20,7 +20,7 @@ type Code = (typeof ErrorCode)['OK' | 'SESSIONEXPIRED' | 'SESSIONMOVED'];
 const HI = 0x01000000;
 const NOBODY = { aclFactor: 1 } as ClientConnection;
 
-/** What the leader and the client port see of the order. */
+/** Records the sequencer's output to the leader and to the client port. */
 class OrderFixture implements OrderClient {
   readonly fixture = new ServerFixture();
   readonly order: LearnerSequencer;

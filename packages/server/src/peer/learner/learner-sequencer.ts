@@ -45,7 +45,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
   readonly isReadOnly = false;
   readonly isAlone = false;
   readonly sessionTracker = null;
-  /** Sessions of our observers' clients; null where none are served. */
+  /** Sessions of our observers' clients; null unless this server serves observers. */
   observers: ObserverSessions | null = null;
   readonly #server: ServerContext;
   readonly #client: OrderClient;
@@ -76,7 +76,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
   }
 
   submit(pending: PendingRequest, request: OpRequest): void {
-    // Queued before the packet leaves: a quick answer must find its request.
+    // Queue the request before sending it, so that a fast answer finds it.
     pending.place = ++this.#lastPlace;
     this.#forwarded.push(pending);
     this.#learner.forward(request);
@@ -121,13 +121,13 @@ export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
     this.#learner.handOver?.sayKept(hi, lo);
   }
 
-  /** A session that moves to one of our observers; `answer` is called with whether it lives. */
+  /** Revalidates a session that moves to one of our observers. `answer` gets the result. */
   revalidateFor(hi: number, lo: number, timeoutMs: number, answer: (valid: boolean) => void): void {
     this.#revalidations.push({ hi, lo, answer });
     this.#learner.revalidate(hi, lo, timeoutMs);
   }
 
-  /** A sync of an observer's client is about to be forwarded; `answer` is called in its turn. */
+  /** Call before forwarding the sync of an observer's client. `answer` is called in sync order. */
   awaitSync(answer: () => void): void {
     this.#syncs.push(answer);
   }
@@ -194,7 +194,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
     this.#client.onRevalidated(asked.connection, hi, lo, asked.timeoutMs, valid);
   }
 
-  /** A transaction is committed: applied, and answered when one of our clients asked for it. */
+  /** Applies a committed transaction, and answers its request if a local client sent it. */
   onCommitted(proposal: Proposal): void {
     const client = this.#client;
     const result = this.#server.apply(proposal);
@@ -217,8 +217,8 @@ export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
   }
 
   /**
-   * If the leader ordered a write, it had received the syncs forwarded before it. They are
-   * answered first, so that the reads behind them do not see that write.
+   * If the leader ordered a write, it had received the syncs forwarded before it. Those syncs are
+   * answered first, so that the reads queued after them do not see the write.
    */
   onRecovered(proposal: Proposal): void {
     const head = this.#forwarded.peek();

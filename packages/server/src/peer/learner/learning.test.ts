@@ -43,7 +43,7 @@ describe('a client of a follower', () => {
     client.getData(3, '/a', true);
     fixture.fixture.run();
     assert.deepEqual(client.xids(), [3]);
-    // Somebody else changes it.
+    // Another client makes a change.
     const entry = fixture.history.create('/a/b');
     fixture.link.say(PacketType.PROPOSAL, fixture.history.zxid, entry);
     fixture.link.say(PacketType.COMMIT, fixture.history.zxid);
@@ -106,7 +106,7 @@ describe('a client of a follower', () => {
     finish(fixture.fixture, link, 2);
     for (const [lastZxidSeen, isTaken] of [
       [makeZxid(2, 0), true],
-      // By a read-only server, as in seed 722598.
+      // The client saw this zxid on a read-only server, as in seed 722598.
       [makeZxid(1, 9), true],
       [makeZxid(2, 1), false],
       [makeZxid(3, 0), false],
@@ -156,7 +156,7 @@ describe('a client of a follower', () => {
 
   it('is served while the leader is silent, which counts as out of sync after two ticks', () => {
     const { fixture, link, history } = new FollowerFixture();
-    // As configOf has them.
+    // The defaults of `configOf`.
     const [tickTimeMs, syncLimitTicks] = [2000, 5];
     const states = (): boolean[] => [fixture.peer.status().serving, fixture.peer.status().isInSync];
     fixture.pass(2 * tickTimeMs);

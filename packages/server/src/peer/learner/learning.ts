@@ -54,7 +54,7 @@ export class Learning extends RoleHost implements LearnerHost {
   #leaderVersion = 0;
   /** Null until UPTODATE. */
   order: LearnerSequencer | null = null;
-  /** Null until UPTODATE, and where no observers are served. */
+  /** Null until UPTODATE, or if this server does not serve observers. */
   observers: ObserverService | null = null;
   /**
    * Memory differs from disk: the log was truncated but not reloaded, or a received snapshot is not
@@ -68,7 +68,7 @@ export class Learning extends RoleHost implements LearnerHost {
   #intake: SnapshotIntake | null = null;
   #isReplacingLog = false;
   #installToken = 0;
-  /** Null until UPTODATE, and where the leader does not want it. */
+  /** Null until UPTODATE, or if the leader does not take headroom reports. */
   #headroomReport: HeadroomReport | null = null;
   /** According to the leader, the local history is not the same as its own. */
   #isHistoryStrange = false;
@@ -127,7 +127,7 @@ export class Learning extends RoleHost implements LearnerHost {
     return link;
   }
 
-  /** What is logged and not committed, oldest first. */
+  /** The proposals that are logged but not committed, oldest first. */
   unapplied(): Iterable<Proposal> {
     return this.learner.unapplied();
   }
@@ -137,7 +137,7 @@ export class Learning extends RoleHost implements LearnerHost {
     this.observers?.master.onCommitted(proposal, leaderSid);
   }
 
-  /** From our leader, or from an observer that we serve. */
+  /** Handles a packet from our leader or from an observer that we serve. */
   onPacket(link: QuorumLink, packet: Packet): void {
     if (link.kind === 'observerMaster') {
       this.observers?.master.onPacket(link, packet);
@@ -200,7 +200,7 @@ export class Learning extends RoleHost implements LearnerHost {
     (link as QuorumLink).packets.enterRaw();
   }
 
-  /** Bytes of the body; returns how many belong to it. */
+  /** Consumes snapshot data. Returns how many of the bytes belong to the snapshot. */
   onSnapshotBytes(link: QuorumLink, buffer: Uint8Array, start: number, end: number): number {
     this.learner.watch.onHeard();
     const intake = this.#intake;
@@ -288,7 +288,7 @@ export class Learning extends RoleHost implements LearnerHost {
     const { state, disk } = this.server;
     const { lastProcessedZxid } = state;
     if (disk.damage !== null) {
-      // Only a watermark tells what was committed.
+      // Only a commit watermark shows which transactions were committed.
       const certainZxid = disk.historyId === 0 ? disk.damage.zxidMin : disk.committedZxid;
       return this.#isHistoryStrange || certainZxid > intake.zxid;
     }

@@ -18,10 +18,10 @@ import type { RoleHost } from '../member/role-host.ts';
 import type { LearnerSequencer } from './learner-sequencer.ts';
 import { ObserverSessions } from './observer-sessions.ts';
 
-/** The follower that serves them. */
+/** The follower that serves the observers. */
 export interface ServingFollower extends RoleHost {
   readonly learner: Learner;
-  /** What the leader has declared; 0 for an Apache member. */
+  /** The version that the leader declared; 0 for an Apache leader. */
   readonly leaderVersion: number;
 }
 
@@ -30,7 +30,7 @@ export class ObserverService implements ObserverMasterHost {
   readonly sessions = new ObserverSessions();
   readonly #role: ServingFollower;
   readonly #order: LearnerSequencer;
-  /** Where it listens. */
+  /** The hosts on which the service listens. */
   readonly #hosts: readonly string[];
 
   constructor(role: ServingFollower, order: LearnerSequencer, epoch: number) {

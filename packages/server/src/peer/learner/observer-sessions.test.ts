@@ -11,7 +11,7 @@ interface Scene {
   readonly sessions: ObserverSessions;
   readonly one: LearnerHandler;
   readonly two: LearnerHandler;
-  /** What observers were told since the last call. */
+  /** Returns the notifications sent to observers since the last call. */
   readonly told: () => string[];
 }
 

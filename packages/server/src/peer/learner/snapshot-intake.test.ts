@@ -24,7 +24,7 @@ function newState(): ReplicatedState {
   return new ReplicatedState(stateOptions(configOf(), 1), HASHES);
 }
 
-/** Pushes pieces of these sizes, over and over; returns the bytes that were taken. */
+/** Pushes chunks, cycling through `sizes`. Returns the number of bytes consumed. */
 function pushAll(intake: SnapshotIntake, bytes: Uint8Array, sizes: readonly number[]): number {
   let at = 0;
   for (let round = 0; at < bytes.length && !intake.ended && intake.error === null; round++) {
@@ -96,7 +96,7 @@ describe('SnapshotIntake', () => {
       for (const path of ['/a', '/b']) leader.create(path);
       const { zxid } = leader;
       const behind = ['/c', '/d', '/e'].map((path) => leader.create(path));
-      // Sent under the zxid at which the leader began, with what it did meanwhile.
+      // The snapshot has the zxid at which the leader started it, but includes later changes.
       const state = newState();
       const intake = new SnapshotIntake(state.beginLoad(), zxid);
       const body = leader.snapshot();

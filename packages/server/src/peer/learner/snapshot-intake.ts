@@ -32,7 +32,7 @@ export class SnapshotIntake {
     return this.#error ?? this.load.error;
   }
 
-  /** Returns the bytes that belong to the body; fewer than given once it has ended. */
+  /** Returns the number of bytes consumed, which excludes any bytes after the snapshot's end. */
   push(buffer: Uint8Array, start: number, end: number): number {
     let position = start;
     if (!this.load.ended) position += this.load.push(buffer, start, end);

@@ -19,9 +19,9 @@ export class StateCheck implements LearnerStateCheck {
   readonly #isBehindMaster: boolean;
   /** A snapshot was asked for only to see whether we lack transactions. */
   #isProbing = false;
-  /** What the leader said about the tree that it sends. */
+  /** The leader's description of the tree that it is sending. */
   #announced: Testimony | null = null;
-  /** A mismatch that began here was reported already. */
+  /** A mismatch that began at this zxid has already been reported. */
   #knownSinceZxid: number;
 
   constructor(server: ServerContext, isBehindMaster: boolean) {
@@ -57,7 +57,7 @@ export class StateCheck implements LearnerStateCheck {
 
   whySnapshotIsNeeded(): string | null {
     const { gap, isMismatching, isDisputed } = this.#server.state.agreement;
-    // Our master serves, so it agrees with the leader: they are two against one.
+    // A serving observer master agrees with the leader, so this server is outvoted two to one.
     if (this.#isBehindMaster && this.isDisputable && (isMismatching || isDisputed)) {
       return "the local data differs from the leader's";
     }

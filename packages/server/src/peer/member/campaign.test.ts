@@ -28,7 +28,7 @@ import {
 import { follow } from '../ensemble-script.test-kit.ts';
 import { MemberFixture, THREE_TEXT } from '../member-fixture.test-kit.ts';
 
-/** The answer to a vote: one for `leader`, in the same round. */
+/** Answers a vote with a vote for `leader` in the same round. */
 function voteFor(leader: number, counter: number, heard: Notification): Notification | null {
   if (heard.state !== ServerState.LOOKING) return null;
   return { ...heard, leader, zxid: makeZxid(1, counter), peerEpoch: 1, config: THREE_TEXT };
@@ -38,7 +38,7 @@ describe('a voter that has lost its disk', () => {
   it('votes for no candidate that may lack its data until it has heard from every voter', () => {
     const fixture = new MemberFixture({ emptyNeedsAllVoters: true });
     const votes = new Set<number>();
-    // Server 2 has committed more with us, and is away.
+    // Server 2 is down. It had committed further transactions together with this server.
     fixture.voter = (sid, heard) => {
       votes.add(heard.leader);
       return sid === 1 ? voteFor(1, 5, heard) : null;
@@ -63,7 +63,7 @@ describe('a voter that has lost its disk', () => {
   });
 });
 
-/** That server comes to our election port; no configuration of ours knows server 9. */
+/** Connects server `sid` to our election port. Server 9 is in none of our configurations. */
 function callIn(fixture: MemberFixture, said: Partial<Said>, sid = 9, host = `h${sid}`): void {
   const vote = { version: 2, leader: sid, zxid: makeZxid(5, 5), electionEpoch: 1, peerEpoch: 5 };
   const w = new JuteWriter();
@@ -104,7 +104,7 @@ describe('a server of another ensemble at our election port', () => {
     const other = new MemberFixture(ON);
     callIn(other, { pendingText: textOf(version, NINE, THREE) });
     assert.deepEqual(stored(other), ['proposed 500000000']);
-    // Who says of itself that it listens everywhere is known by its port alone.
+    // A server that announces a wildcard address is recognized by its port only.
     const wildcard = configOf(0, ONE, THREE.replace('h3', '0.0.0.0'));
     const third = new MemberFixture({ ...ON, ensemble: wildcard });
     callIn(third, { config: textOf(version, NINE, THREE) });

@@ -173,7 +173,7 @@ export class Campaign implements ElectionHost, MeshHost {
     this.#isAwaitingListener = true;
   }
 
-  /** A member with data from another history than ours, `id`, if ours has no client writes. */
+  /** If our history `id` has no client writes, finds a member with data from another history. */
   #strangerTo(id: number): number {
     const { state, disk } = this.#parts.server;
     const { lastProcessedZxid } = state;
@@ -212,7 +212,7 @@ export class Campaign implements ElectionHost, MeshHost {
     }
   }
 
-  /** A server that learners cannot reach must not be elected: they would wait for it in vain. */
+  /** A server that learners cannot reach must not be elected: they could never join it. */
   #watchListener(): void {
     const { quorumListener } = this.#parts;
     const isAwaited = this.#isAwaitingListener && !quorumListener.isDecided;

@@ -42,7 +42,7 @@ export class Candidacy {
     return !isContradicted || server.nowMs() - this.#lookingSinceMs >= DEFERENCE_MS;
   }
 
-  /** If a quorum has mismatches from the same transaction on, its proposer had diverged. */
+  /** If a quorum's mismatches start at the same transaction, its proposer had diverged. */
   get #isGapShared(): boolean {
     const { server, membership } = this.#parts;
     const isShared = (sid: number): boolean =>
@@ -51,8 +51,8 @@ export class Candidacy {
   }
 
   /**
-   * What a damaged member says about its history, so that members without data do not replace it.
-   * If anything was committed, clients may have written, at a zxid that contradicts no other.
+   * The history that a damaged member advertises, so that members without data do not replace it.
+   * If anything was committed, it reports client writes, at a zxid that conflicts with no other.
    */
   damagedHistory(zxidMin: number): ToldHistory {
     const { historyId: id, committedZxid, currentEpoch } = this.#parts.server.disk;

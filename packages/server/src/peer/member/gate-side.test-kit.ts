@@ -107,14 +107,14 @@ export class GateSide implements LinksOwner, GateMesh, LinkAuthenticatorOwner {
     this.heard.push('leader');
   }
 
-  /** A dial of ours that has succeeded. */
+  /** Simulates a successful outgoing connection. */
   dial(kind: LinkKind, remote = 'h2:3888'): MeshLink | QuorumLink {
     const link = kind === 'election' ? this.links.openMesh(remote) : this.links.openQuorum(remote);
     this.gate.onDialed(link.id);
     return link;
   }
 
-  /** Somebody connects and says that. */
+  /** Accepts an incoming connection that sends `chunks`. */
   accept(kind: LinkKind, ...chunks: readonly Uint8Array[]): Output {
     const output = this.gate.onLinkOpen(kind, '10.0.0.9:5');
     for (const chunk of chunks) this.tell(output, chunk);
@@ -125,7 +125,7 @@ export class GateSide implements LinksOwner, GateMesh, LinkAuthenticatorOwner {
     this.links.find(id)?.onBytes(bytes, 0, bytes.length);
   }
 
-  /** The connection is over. */
+  /** Reports that the connection has closed. */
   end({ id }: Output): void {
     const link = this.links.remove(id);
     if (link !== undefined && !this.gate.onLinkClosed(link)) this.heard.push('closed');
@@ -149,14 +149,14 @@ export function written(write: (w: JuteWriter) => void): Uint8Array {
   return w.toBytes();
 }
 
-/** What was written to a connection since the last call. */
+/** Returns the bytes written to a connection since the last call. */
 export function taken({ bytes }: Output): Uint8Array {
   const found = bytes.toBytes();
   bytes.reset();
   return found;
 }
 
-/** Bytes go to and fro until neither side has more; in pieces of that size. */
+/** Relays bytes both ways, in chunks of the given size, until neither side has output left. */
 export function pump(
   [from, dialed]: readonly [GateSide, Output],
   [to, accepted]: readonly [GateSide, Output],

@@ -22,7 +22,7 @@ function mastersOf(membership: Membership, port: number, seed = 1): LearnerMaste
   return new LearnerMasters(membership, port, new Prng(seed));
 }
 
-/** What a test compares. */
+/** Returns the fields of the next master that the tests compare. */
 function nextOf(masters: LearnerMasters, leaderSid: number) {
   const { sid, addresses } = masters.next(leaderSid);
   return { sid, addresses };

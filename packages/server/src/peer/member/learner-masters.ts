@@ -21,7 +21,7 @@ export class LearnerMasters {
   /** 0: observers follow the leader. */
   readonly #port: number;
   readonly #prng: Prng;
-  /** Version of the configuration that the order was drawn for; -1 before. */
+  /** The configuration version for which the order was shuffled; initially -1. */
   #version = -1;
   #order: readonly number[] = [];
   #next = 0;
@@ -35,8 +35,8 @@ export class LearnerMasters {
   }
 
   /**
-   * For the next role as a learner of that leader. `isOutgrown`: we have accepted a later epoch
-   * than the leader's, and only the leader itself can begin a new one.
+   * Returns the server to connect to as a learner of `leaderSid`. `isOutgrown`: we have accepted a
+   * later epoch than the leader's, and only the leader itself can begin a new one.
    */
   next(leaderSid: number, isOutgrown = false): LearnerMaster {
     const membership = this.#membership;

@@ -31,9 +31,9 @@ import {
 import { type LinkGate, MeshLink, type PeerLinks, type QuorumLink } from './peer-links.ts';
 import { AcceptedTicket, DialedTicket, TicketExchange } from './ticket-exchange.ts';
 
-/** Accepted connections that wait; beyond it the oldest is closed. */
+/** The limit on accepted connections awaiting authentication. Above it, the oldest is closed. */
 const WAITING_MAX = 64;
-/** What a connection may send ahead while its token is validated. */
+/** How much input a connection may send while its token is being validated. */
 const HELD_BYTES_MAX = 256 * 1024;
 /** Limit on remembered addresses that failed authentication; peers supply some of them. */
 const TROUBLES_MAX = 256;
@@ -43,9 +43,9 @@ interface Members {
 }
 
 export interface LinkAuthenticatorOwner {
-  /** A learner came to our quorum port, or to our observer-master port. */
+  /** A learner connected to our quorum port or observer master port. */
   onLearner(link: QuorumLink): void;
-  /** Whose hosts may be in the principal of a member. */
+  /** The configurations whose hosts may appear in a member's principal. */
   readonly membership: {
     readonly committed: Members;
     readonly proposed: Members | null;
@@ -116,7 +116,7 @@ export class LinkAuthenticator implements LinkGate {
     return link.output;
   }
 
-  /** A dial of ours succeeded. */
+  /** An outgoing connection was established. */
   onDialed(id: number): void {
     const link = this.#links.find(id);
     if (link === undefined) return;

@@ -8,7 +8,7 @@ import type { Member } from '../../zab/ensemble-config.ts';
 
 const UNCHECKED = /^(?:127\.|localhost$|::1?$)/;
 
-/** The address that both have, or null. */
+/** Returns an address that `joiner` shares with another member, or null. */
 export function conflictOf(joiner: Member, others: Iterable<Member>): string | null {
   const own = new Set(addressesOf(joiner));
   for (const other of others) {

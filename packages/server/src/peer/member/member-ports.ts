@@ -18,7 +18,7 @@ import type { ReconfigurationOwner } from './reconfiguration.ts';
 export class MemberPorts implements ReconfigurationOwner {
   readonly #parts: MemberContext;
   readonly #mesh: ElectionMesh;
-  /** What is open, or being opened; empty before the start. */
+  /** The election addresses that are open or being opened; empty before startup. */
   #election: readonly HostPort[] = [];
   /** Election addresses that listen, by `placeKey`. */
   readonly #listening = new Set<string>();
@@ -38,7 +38,7 @@ export class MemberPorts implements ReconfigurationOwner {
     if (kind === 'election') this.#listening.add(placeKey({ host, port }));
   }
 
-  /** At the start, and once more after a failure. */
+  /** Called at startup, and again after a failure. */
   openElection(): void {
     this.#election = electionAddresses(this.#parts.membership.own);
     for (const address of this.#election) this.#listen(address, true);

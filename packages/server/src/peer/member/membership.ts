@@ -87,7 +87,7 @@ export class Membership {
     return memberOf(this.committed, this.sid)?.role === 'observer';
   }
 
-  /** Our own line, also when the committed configuration has none; null when none ever had. */
+  /** This server's line in the last configuration that listed it; null if none ever did. */
   get own(): Member | null {
     return this.#own;
   }
@@ -129,7 +129,7 @@ export class Membership {
     return true;
   }
 
-  /** The proposed configuration will never be committed; true when there was one. */
+  /** Drops a proposed configuration that will never be committed. True if there was one. */
   withdraw(): boolean {
     if (this.#proposed === null) return false;
     this.#proposed = null;

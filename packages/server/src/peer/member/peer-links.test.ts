@@ -15,7 +15,7 @@ class Owner implements LinksOwner {
   readonly strangers = new Strangers({ nowMs: () => 0, log: () => undefined });
   readonly links = new PeerLinks(this, configOf());
   readonly heard: string[] = [];
-  /** Bytes that a body takes; whatever more comes is packets again. */
+  /** The length of a snapshot body. Later bytes are parsed as packets again. */
   bodyBytes = 0;
   onEach: (link: QuorumLink, type: number) => void = () => undefined;
 

@@ -42,18 +42,18 @@ export class LinkOutput implements Output {
   }
 }
 
-/** Takes what comes in on a link that is not yet in use. */
+/** Receives the input of a link that is not yet in use. */
 export interface LinkGate {
   onGateBytes(id: number, buffer: Uint8Array, start: number, end: number): void;
 }
 
-/** What links need of the server. */
+/** The parts of the server that links depend on. */
 export interface LinkHost {
   readonly ready: Ready;
   readonly strangers: Strangers;
 }
 
-/** What both kinds share: output, a gate before the input, and two ways to end. */
+/** The base class of both link types: output, an input gate, and two ways to close. */
 abstract class PeerLink {
   readonly kind: LinkKind;
   readonly remote: string;

@@ -24,9 +24,9 @@ import { MemberFixture } from '../member-fixture.test-kit.ts';
 
 const { LOOKING, FOLLOWING } = ServerState;
 const COMMITTED = textOf(z(1, 0), ...LINES);
-/** A member of no other configuration, to which server 3 dials. */
+/** A member that is only in the pending configuration. Server 3 dials it. */
 const ZERO = 'server.0=h0:2888:3888:participant';
-/** Needs both of its voters. */
+/** A quorum of this configuration needs both of its voters. */
 const PENDING = textOf(z(1, 1), ZERO, THREE);
 
 /** Server 3 of three, whose log is empty. */
@@ -152,7 +152,7 @@ describe('a member that never received a proposed configuration', () => {
   it('never leads under it', () => {
     const fixture = lookingFixture();
     fixture.voter = (sid, heard) => {
-      // They have lost what they held, and so begin another round.
+      // The other servers have lost the proposed configuration, so they start another round.
       const isTold = fixture.configs.length > 0;
       const anew = { ...heard, config: COMMITTED, pendingText: '' };
       return isTold ? { ...anew, leader: 3, zxid: 0, peerEpoch: 0 } : telling()(sid, heard);

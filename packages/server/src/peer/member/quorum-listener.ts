@@ -14,7 +14,7 @@ import type { ServerContext } from '../context/server-context.ts';
 import type { Membership } from './membership.ts';
 import type { QuorumLink } from './peer-links.ts';
 
-/** Links that wait; beyond it the oldest is closed. */
+/** The limit on waiting links. Above it, the oldest is closed. */
 const WAITING_MAX = 64;
 /** How long until a port that could not be opened is tried again. */
 const RETRY_MS = 1000;
@@ -27,13 +27,13 @@ const WAIT_MS_MAX = 1000;
 export class QuorumListener {
   readonly #server: ServerContext;
   readonly #membership: Membership;
-  /** What is open; empty while nothing is. */
+  /** The addresses of the port; empty while it is closed. */
   #addresses: readonly HostPort[] = [];
-  /** Since when each waits. */
+  /** When each link started waiting. */
   readonly #waiting = new Map<QuorumLink, number>();
-  /** Learners can come in. */
+  /** Whether learners can connect. */
   #isOpen = false;
-  /** Why addresses could not be opened, since they were opened last. */
+  /** The error for each address that failed in the last attempt to open the port. */
   readonly #failures = new Map<string, string>();
   #retryAtMs = 0;
   /** The failure that was logged last. */

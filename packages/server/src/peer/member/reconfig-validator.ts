@@ -29,13 +29,13 @@ export interface ReconfigContext {
   readonly membership: Membership;
   readonly standaloneEnabled: boolean;
   readonly multiAddressEnabled: boolean;
-  /** Then a member may join without a client port in its line. */
+  /** If true, a member may join without a client port in its line. */
   readonly isSecureOnly: boolean;
   /** Whether the synced followers form a quorum of that configuration. */
   hasSyncedQuorum(verifier: QuorumVerifier): boolean;
 }
 
-/** `zxid` is that of the transaction, and so the version of the configuration. */
+/** `zxid` is the transaction's zxid, which becomes the version of the configuration. */
 export function validateReconfig(
   request: ReconfigRequest,
   zxid: number,

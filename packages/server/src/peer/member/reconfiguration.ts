@@ -26,7 +26,7 @@ export interface ReconfigurationOwner {
   onMembersCommitted(from: EnsembleConfig): void;
 }
 
-/** The leader whom a reconfiguration named; a role begins with it, without an election. */
+/** A leader designated by a reconfiguration. The next role starts without an election. */
 export interface Appointment {
   readonly leaderSid: number;
   /** The zxid of the reconfiguration. */
@@ -67,7 +67,7 @@ export class Reconfiguration {
     return true;
   }
 
-  /** What was proposed will never be committed. */
+  /** Drops the proposed configuration, which will never be committed. */
   withdraw(): void {
     const { proposed } = this.membership;
     if (proposed === null) return;
@@ -207,7 +207,7 @@ export class Reconfiguration {
   }
 }
 
-/** Its text on one line, without the version. */
+/** Formats the configuration on one line, without the version. */
 function lineOf(config: EnsembleConfig): string {
   return formatEnsembleText(config).split('\n').slice(0, -1).join(', ');
 }

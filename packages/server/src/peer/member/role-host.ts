@@ -33,7 +33,7 @@ export abstract class RoleHost implements CommitSink {
   readonly txnLog: Storage['txnLog'];
   readonly committedLog: CommittedLog;
   readonly reconfig: RoleReconfig;
-  /** Where commits go: to ourselves until clients are served. */
+  /** The receiver of commits: this object until the server starts serving clients. */
   commits: CommitSink;
   /** Why the other members have found our state wrong; null if they have not. */
   divergence: string | null = null;

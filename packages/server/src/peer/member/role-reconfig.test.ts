@@ -159,7 +159,7 @@ describe('a change of ports', () => {
 });
 
 describe('a leader that is asked to change the ensemble', () => {
-  /** Server 3 leads epoch 1, with server 1 behind it. */
+  /** Server 3 leads epoch 1, with server 1 as its follower. */
   function leader(changes: Partial<PeerConfig> = {}): [MemberFixture, FixtureLink] {
     const fixture = new MemberFixture({ ...ON, ...changes });
     const link = lead(fixture, 0, 0);

@@ -31,7 +31,7 @@ export class RoleReconfig implements ReconfigHost {
   readonly #reconfiguration: Reconfiguration;
   readonly #leaderSid: number;
   readonly #reader = new JuteReader();
-  /** What NEWLEADER carried, when it was newer than the committed one. */
+  /** The configuration from NEWLEADER, if it was newer than the committed one. */
   #newLeader: EnsembleConfig | null = null;
 
   /** `leaderSid` is our own when we lead. */

@@ -12,7 +12,7 @@ const TWO_ADDRESSES = THREE_TEXT.replace(
   'server.3=h3:2888:3888:participant',
   'server.3=h3:2888:3888:participant|k3:2889:3889:participant',
 );
-/** Until an election address is given up. */
+/** How long the server retries an election address before giving up. */
 const TRIES_MS = 4000;
 
 function memberOfTwoAddresses(): MemberFixture {

@@ -15,7 +15,7 @@ export function shownVersion(nodes: NodeStore): number {
   return ref === 0 ? -1 : nodes.mzxid(ref);
 }
 
-/** Null when there is none, or it cannot be read. */
+/** Null if the znode is missing or cannot be parsed. */
 export function shownConfig(nodes: NodeStore): EnsembleConfig | null {
   const ref = nodes.find(CONFIG_PATH);
   if (ref === 0) return null;

@@ -16,7 +16,7 @@ function hear(exchange: AuthExchange, status: number): Verdict {
   return exchange.step(new JuteReader().reset(w.buffer, 0, w.position));
 }
 
-/** What was said, by status, and how often the world was asked. */
+/** Records the status of each packet sent, and each token passed to the I/O layer. */
 function side() {
   const said: number[] = [];
   const asked: Uint8Array[] = [];

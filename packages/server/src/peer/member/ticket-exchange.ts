@@ -99,7 +99,7 @@ export class AcceptedTicket extends TicketExchange {
   }
 }
 
-/** On a connection that we dialed. */
+/** The exchange on an outgoing connection. */
 export class DialedTicket extends TicketExchange {
   #isDone = false;
 

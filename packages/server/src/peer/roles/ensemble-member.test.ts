@@ -179,7 +179,7 @@ describe('SNAP', () => {
       fixture.pass(1000);
       fixture.disk.isSnapStuck = false;
       fixture.disk.isLogStuck = false;
-      // Given up when it had not begun to take effect, else carried out.
+      // The snapshot is abandoned if it had not begun to take effect, and installed otherwise.
       assertVotesAsDisk(fixture, isStuckToTheEnd ? makeZxid(1, 3) : history.zxid);
     }
   });
@@ -242,7 +242,7 @@ describe('TRUNC', () => {
     assert.equal(fixture.peer.status().lastProcessedZxid, makeZxid(1, 2));
     assert.equal(history.state.lastProcessedZxid, makeZxid(1, 3));
     fixture.hangUp(link);
-    // What it serves from now on has no trace of 1:3.
+    // The state that the member now serves must not include transaction 1:3.
     const learner = lead(fixture, makeZxid(1, 1), 2);
     assert.deepEqual(learner.heard().slice(1, 5), [
       'DIFF 100000002',

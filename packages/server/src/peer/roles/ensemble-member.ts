@@ -40,7 +40,7 @@ import { announceLongTurn } from './long-turn.ts';
 
 /** How long clients are kept during a leadership transfer before an election is needed. */
 const HAND_OVER_MS_MAX = 1000;
-/** How long clients that connect may wait for the next role, after one that served. */
+/** How long connecting clients may wait for the next role after a serving role has ended. */
 const CONNECT_WAIT_MS = 500;
 
 export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
@@ -58,7 +58,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   /** The token of the pending `settle`; 0 unless a role is being left. */
   #settleToken = 0;
   #reloadAfterSettling = false;
-  /** What the last role had logged and not applied: the vote that follows covers it (S1). */
+  /** Proposals that the last role logged but did not apply. The next vote covers them (S1). */
   #unapplied: readonly Proposal[] = [];
   /** A truncation by the previous role is in progress; settling waits for it. */
   #isTruncating = false;
@@ -208,7 +208,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.#settle();
   }
 
-  /** Once the whole quorum port is lost nobody could join us any more (scenario S17). */
+  /** If every address of the quorum port has failed, no learner can join (scenario S17). */
   onQuorumListenFailed(host: string, port: number, reason: string): void {
     const { quorumListener } = this.#parts;
     quorumListener.onListenFailed(host, port, reason);
@@ -287,7 +287,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     return role.learner.handOver?.requestLeadership() ?? false;
   }
 
-  /** The process ends: no vote is cast any more. */
+  /** Stops the member for process exit. It casts no further votes. */
   stop(): void {
     this.#stopping = true;
     if (this.#role !== null) this.#leave('this server is stopping');
@@ -351,7 +351,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.#server.log('info', 'QuorumPeer', `${what} - LEADER ELECTION TOOK - ${tookMs} MS`);
   }
 
-  /** What a role calls when it is over; its links are closed already. */
+  /** Called by a role when it ends, after it has closed its links. */
   #leave(reason: string): void {
     const role = this.#role;
     if (role === null) return;

@@ -16,7 +16,7 @@ function floors(link: FixtureLink): number[] {
   return pings.map(({ data }) => new JuteReader().reset(data ?? new Uint8Array(0), 0, 4).int());
 }
 
-/** The floors that leave before the work begins. */
+/** Returns the minimum timeouts (floors) that the follower sends before the long work starts. */
 function announced({ fixture, link }: FollowerFixture): number[] {
   fixture.peer.ready.flushLinks = () => link.takeOutput();
   fixture.peer.state.database.bulk.beforeChanges(LONG_TURN_WORK);
@@ -35,7 +35,7 @@ describe('a follower before a long turn', () => {
     };
     assert.deepEqual(ping(), [0]);
     assert.deepEqual(announced(follower), [syncLimitTicks * tickTimeMs]);
-    // A leader of an earlier release does the same work without a word.
+    // A leader of an earlier release does the same work without announcing it.
     fixture.pass(ANNOUNCEMENT_MS - 100);
     assert.deepEqual(ping(), [syncLimitTicks * tickTimeMs]);
     fixture.pass(200);

@@ -9,7 +9,7 @@
 import { formatHostPort, type Id, opName, printable } from '@zabra/protocol';
 import type { ActivityWindow, Sample } from '../context/activity.ts';
 
-/** A table has this many rows by requests, and as many by bytes. */
+/** A table has this many top rows by request count, and as many by bytes. */
 export const ROWS_MAX = 50;
 const USER_LENGTH_MAX = 128;
 
@@ -27,14 +27,14 @@ export interface HostRow extends Rates {
 
 export interface PathRow extends Rates {
   readonly operation: string;
-  /** Null where paths are hidden, and for operations without one. */
+  /** Null if paths are hidden or the operation has no path. */
   readonly path: string | null;
 }
 
-/** Operation and path are those that it requests most. */
+/** A client, with its most frequent operation and path. */
 export interface ClientRow extends PathRow {
   readonly address: string;
-  /** Its first identity other than its address; null also where paths are hidden. */
+  /** The client's first identity other than its address; null if none, or if paths are hidden. */
   readonly user: string | null;
 }
 

@@ -34,7 +34,7 @@ export interface AdminView extends WordView {
   readonly servesObservers: boolean;
   readonly syncedObserverCount: number;
   readonly uptimeMs: number;
-  /** -1 without one. */
+  /** -1 if there is no snapshot. */
   readonly snapshotZxid: number;
 }
 
@@ -55,9 +55,9 @@ type Result = string | Members | Iterable<Entry>;
 type Run = (view: AdminView, parameters: Parameters, world: AdminWorld) => Result;
 
 interface Command {
-  /** The first is shown in answers. */
+  /** The first name is the one shown in responses. */
   readonly names: readonly [string, ...string[]];
-  /** Only a server that serves clients answers it. */
+  /** Whether the command requires the server to be serving clients. */
   readonly needsServing: boolean;
   readonly run: Run;
 }

@@ -93,7 +93,7 @@ function* ephemerals({ tree }: LongWordView): Generator<Entry> {
   }
 }
 
-/** Null becomes a pause. */
+/** Truncates each path, and turns null into a yield point. */
 function* boundedPaths(paths: Iterable<string | null>): Generator<string | undefined> {
   for (const path of paths) yield path === null ? undefined : truncated(path, VALUE_LENGTH_MAX);
 }

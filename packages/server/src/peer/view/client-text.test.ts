@@ -168,7 +168,7 @@ describe('a report that throws', () => {
   const errorsOf = ({ events }: ReportFixture): string[] =>
     events.flatMap(({ level, message }) => (level === 'error' ? [message] : []));
 
-  // The first fails at once, the others while they are written.
+  // `dirs` fails immediately; the others fail while their responses are being written.
   for (const name of ['dirs', 'mntr', 'wchp']) {
     it(`fails that request only, and is logged: ${name}`, () => {
       const fixture = brokenFixture(new RangeError('Invalid string length'));

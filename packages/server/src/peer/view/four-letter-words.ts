@@ -70,7 +70,7 @@ export interface WordView extends LeadershipView {
 
 type Word = (view: WordView, tail: Uint8Array) => WordAnswer;
 
-/** Those that are answered whether or not the server serves. */
+/** Words that are answered even when the server is not serving. */
 const ALWAYS: Readonly<Record<string, Word>> = {
   ruok: () => 'imok',
   isro: (view) => (view.isReadOnly ? 'ro' : view.serving ? 'rw' : 'null'),

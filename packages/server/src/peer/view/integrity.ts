@@ -18,12 +18,12 @@ export class IntegrityView {
     this.#server = server;
   }
 
-  /** Why the history on disk is unusable; null if it is not. */
+  /** Why the history on disk is unusable; null if it is usable. */
   get damage(): string | null {
     return this.#server.disk.damage?.reason ?? null;
   }
 
-  /** Why the data may differ from that of the other members; null without a sign of that. */
+  /** Why the data may differ from the other members'; null if there is no sign of divergence. */
   get divergence(): string | null {
     const { isMismatching, mismatchingSinceZxid, isDisputed } = this.#server.state.agreement;
     if (isDisputed)

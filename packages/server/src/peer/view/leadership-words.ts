@@ -6,9 +6,9 @@
  */
 
 export interface LeadershipView {
-  /** Gives up the leadership; true also for a server that does not have it. */
+  /** Gives up leadership. Also returns true if this server is not the leader. */
   yieldLead(): boolean;
-  /** Asks for the leadership; true also for a server that has it. */
+  /** Requests leadership. Also returns true if this server is already the leader. */
   requestLead(): boolean;
 }
 

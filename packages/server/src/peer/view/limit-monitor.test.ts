@@ -28,7 +28,7 @@ class LimitFixture extends ReportFixture {
     return this.ask(this.#client, opcode, body);
   }
 
-  /** The session does not survive that, so there is a new one. */
+  /** The session expires during the wait, so this opens a new one. */
   wait(ms: number): void {
     this.stall(ms);
     this.run();
@@ -43,7 +43,7 @@ class LimitFixture extends ReportFixture {
     this.create([`/zookeeper/quota${path}/zookeeper_stats`], 'count=0,bytes=0');
   }
 
-  /** Since the last call. */
+  /** Returns the warnings logged since the last call. */
   warnings(): string[] {
     const events = this.events.splice(0);
     return events.filter(({ level }) => level === 'warn').map(({ message }) => message);

@@ -20,7 +20,7 @@ import { answerOf, connectionOf, golden, listsOf, viewOf } from './word-view.tes
 const SESSION = 0x01000019;
 const NO_DATA = new Uint8Array(0);
 
-/** Of the golden answers: all sets of both kinds have their bounds there. */
+/** The time origin of the golden responses. Session and connection expiry sets align with it. */
 const BOOT_MS = Date.UTC(2026, 10, 23, 19, 47, 55);
 
 function utc(wallMs: number): string {
@@ -29,7 +29,7 @@ function utc(wallMs: number): string {
   return `${day} ${month} ${date} ${time} UTC ${year}`;
 }
 
-/** ZooKeeper lists sets that have become empty, until their time has come. */
+/** ZooKeeper keeps listing an empty set until its expiry time. */
 function withoutEmptySets(text: string): string {
   const filled = text.replace(/^0 expire at .*\n/gm, '');
   return filled.replace(
@@ -80,7 +80,7 @@ function dumpView(changes: Partial<LongWordView>, port: number, own: number, ses
   });
 }
 
-/** Ports of connections, in the order in which they are listed. */
+/** Replaces the connections' ports in `text` with `ports`, in order. */
 function portsAs(ports: readonly number[], text: string): string {
   let at = 0;
   return text.replace(/127\.0\.0\.1:\d+/g, () => `127.0.0.1:${ports[at++]}`);
@@ -137,7 +137,7 @@ describe('long four-letter words, compared with real servers', () => {
     });
     for (const word of ['wchs', 'wchc', 'wchp']) {
       const text = listed(word, view) ?? '';
-      // The order of paths is nobody's.
+      // The order of paths is unspecified.
       const parts = (whole: string) =>
         whole
           .trimEnd()
@@ -166,7 +166,7 @@ describe('long four-letter words, compared with real servers', () => {
   });
 });
 
-/** All that a connection gets for a word. */
+/** Sends a four-letter word and returns the whole response. */
 function ask(fixture: ServerFixture, word: string): string {
   const asker = fixture.connect();
   asker.sendRaw(Buffer.from(word));
@@ -268,7 +268,7 @@ describe('a long answer', () => {
     client.create(1, '/a');
     fixture.run();
     assert.deepEqual(client.xids(), [1], 'others are served');
-    // Half of what was to be told is gone meanwhile, and something else has come.
+    // Remove half of the watches and add others while the response is in progress.
     for (let index = 0; index < COUNT; index += 2) watches.remove(pathOf(index), id, 2);
     for (let index = 0; index < COUNT; index++) {
       watches.add(`/other/${index}`, id, WatchMode.CHILD);

@@ -57,12 +57,12 @@ export type SummaryView = Pick<
   'count' | 'sum' | 'min' | 'max' | 'average' | 'quantile' | 'sizes' | 'quantileSince'
 >;
 
-/** One for each key. */
+/** One summary for each key. */
 export type SummarySet = ReadonlyMap<string, SummaryView>;
 
 export type NumberSet = ReadonlyMap<string, number>;
 
-/** `observers`: where observers are served. */
+/** `observers`: only on servers that serve observers. */
 type When = 'always' | 'ensemble' | 'leader' | 'observers';
 
 export interface MetricSpec {

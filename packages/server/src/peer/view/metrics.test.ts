@@ -7,7 +7,7 @@ import { forward, forwardCreate, joinLate, lead, memberWith } from '../ensemble-
 import { MemberFixture } from '../member-fixture.test-kit.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
 
-/** As Prometheus wants them; the prefix `zk_` of `mntr` is not part of a name. */
+/** Valid Prometheus metric names. The `zk_` prefix of `mntr` is not part of a name. */
 const NAME = /^[a-z][a-z0-9_]*$/;
 
 function mntr(fixture: ServerFixture): string[][] {

@@ -22,7 +22,7 @@ import type { MetricView } from './metric-spec.ts';
 import { type MetricRow, readMetrics } from './metrics.ts';
 import { ReportGuard } from './report-guard.ts';
 
-/** A leader sends at least every half tick; a learner that misses four times is out of sync. */
+/** A leader sends at least every half tick. A learner that misses four packets is out of sync. */
 const IN_STEP_TICKS = 2;
 
 const VOTER_POD_ID_MAX = 100;
@@ -118,7 +118,7 @@ export class PeerView implements AdminView, MetricView {
     return this.#server.stats;
   }
 
-  /** Reads and writes; a server in read-only mode has no leader and does not serve. */
+  /** Whether the server serves both reads and writes. False in read-only mode, without a leader. */
   get serving(): boolean {
     const { order } = this.#clients;
     return (order !== null && !order.isReadOnly) || (this.#member?.serving ?? false);
@@ -236,7 +236,7 @@ export class PeerView implements AdminView, MetricView {
     return this.#countSynced(({ isObserver, sid }) => !isObserver && !this.#isVoter(sid));
   }
 
-  /** Recorders and the pods of an observer set are not listed either, and have higher ids. */
+  /** Counts synced non-voting followers, except recorders and observer pods (higher ids). */
   get unjoinedCount(): number {
     const isUnjoined = (sid: number): boolean => sid <= VOTER_POD_ID_MAX && !this.#isVoter(sid);
     return this.#countSynced(({ isObserver, sid }) => !isObserver && isUnjoined(sid));

@@ -308,7 +308,7 @@ const MEASURED: readonly MetricSpec[] = [
   detailed('jvm_pause_time_ms', 'Duration of event loop pauses, in ms', (s) => s.pauseMs),
 ];
 
-/** Counters, summaries and summaries with percentiles that stay 0, by the reason. */
+/** Counters, summaries and summaries with percentiles that are always 0, grouped by reason. */
 const ABSENT: readonly (readonly [
   why: string,
   counters: string,

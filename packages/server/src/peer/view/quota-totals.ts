@@ -12,7 +12,7 @@ import type { QuotaUsage } from '../../ops/quota-usage.ts';
 import { NAMESPACES_MAX } from '../context/namespace-bytes.ts';
 import { NAMESPACE_LENGTH_MAX } from '../context/text-limits.ts';
 
-/** Reading one takes microseconds, and clients wait meanwhile. */
+/** Reading each quota blocks clients for some microseconds. */
 const QUOTAS_MAX = 10_000;
 
 export interface QuotaTotals {
@@ -20,7 +20,7 @@ export interface QuotaTotals {
   readonly bytesLimit: Map<string, number>;
   readonly countUsage: Map<string, number>;
   readonly bytesUsage: Map<string, number>;
-  /** The highest usage of a single quota, as a part of its limit. */
+  /** The highest usage of a single quota, as a fraction of its limit. */
   ratioMax: number;
 }
 

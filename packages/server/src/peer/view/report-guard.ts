@@ -28,7 +28,7 @@ export class ReportGuard {
     }
   }
 
-  /** The answer to a four-letter word; one that fails ends with a line that says so. */
+  /** Produces the response to a four-letter word. On failure, it ends with an error line. */
   word(word: string, produce: () => WordAnswer): WordAnswer {
     try {
       const answer = produce();

@@ -61,7 +61,7 @@ export class LiveRecording implements Recording {
       return Number(this.#client.lastZxid);
     } catch (error) {
       this.#syncFailure = (error as Error).message;
-      // An ensemble that went back in time would refuse this client for good.
+      // An ensemble whose zxid went backwards would refuse this client forever.
       this.#client?.abandon();
       this.#client = null;
       return null;
@@ -76,7 +76,7 @@ export class LiveRecording implements Recording {
     return (await this.#recorder?.takeSnapshot(this.#flags.timeout * 1000)) ?? null;
   }
 
-  /** Frees old files of the working directory, once the archive has passed all its snapshots. */
+  /** Deletes old files in the working directory once the archive covers all its snapshots. */
   purge(archivedZxid: number): void {
     const [newest] = surveyDirectories(this.work).snapshots;
     if (newest === undefined || newest.zxid > archivedZxid) return;

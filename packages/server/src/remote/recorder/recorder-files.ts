@@ -46,7 +46,7 @@ export function writeFiles(
     dataLogDir: dataDir,
     reconfigEnabled: true,
     standaloneEnabled: false,
-    // It would limit the id to 254, and only matters to a server with clients.
+    // Extended types would limit the id to 254, and only matter to a server with clients.
     extendedTypesEnabled: false,
     syncEnabled: true,
     'autopurge.purgeInterval': 0,

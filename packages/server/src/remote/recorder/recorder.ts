@@ -59,14 +59,14 @@ export class Recorder {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }
 
-  /** Its state and the end of its log. */
+  /** The recorder's state and the last lines of its log. */
   get trouble(): string {
     const { exitCode, signalCode } = this.#child;
     const state = this.hasExited ? `it exited with ${exitCode ?? signalCode}` : this.#reason;
     return [`the backup observer: ${state}`, ...this.#log].join('\n  ');
   }
 
-  /** Null while it does not answer. */
+  /** Null while the recorder does not respond. */
   async status(): Promise<RecorderStatus | null> {
     if (this.#healthUrl === '') return null;
     try {
@@ -81,7 +81,7 @@ export class Recorder {
     }
   }
 
-  /** Follows until it has that zxid, and stops. Returns a zxid that it had reached. */
+  /** Waits until the recorder reaches `wantedZxid`, then stops it. Returns a zxid it reached. */
   async record(wantedZxid: number, deadline: Deadline): Promise<number> {
     try {
       for (;;) {
