@@ -9,7 +9,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path';
 import process from 'node:process';
 
-/** Parameters of library types that came later. */
+/** Replacements that strip the type arguments added in later TypeScript versions. */
 const LATER = [
   [/\bUint8Array<ArrayBuffer(?:Like)?>/g, 'Uint8Array'],
   [/\b(AsyncIterableIterator<\w+), undefined>/g, '$1>'],

@@ -9,7 +9,7 @@ import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-// What npm prints is for its caller alone.
+// Redirect stdout to stderr, because npm's stdout is reserved for npm's caller.
 const options = { cwd: root, stdio: ['ignore', 2, 2] };
 if (!existsSync(`${root}/node_modules/esbuild`)) execSync('npm ci', options);
 execSync('npm run --silent build', options);

@@ -10,14 +10,14 @@ import { join, relative } from 'node:path';
 import process from 'node:process';
 import { run } from 'node:test';
 
-/** A test that takes longer is named. */
+/** A test that takes longer than this is reported as slow. */
 const SLOW_SECONDS = 5;
-/** And so is a file that takes longer, or as much of the processors. */
+/** A file is reported as slow if it exceeds this elapsed time or the CPU time below. */
 const SLOW_FILE_SECONDS = 10;
 const SLOW_FILE_PROCESSOR_SECONDS = 2;
 /** The runner's own summary, which ours replaces. */
 const SUMMARY = /^(?:tests|suites|pass|fail|cancelled|skipped|todo|duration_ms) [\d.]+$/;
-/** What time-taken.mjs says at the end of a file. */
+/** Matches the line that time-taken.mjs prints when a test file exits. */
 const TAKEN = /took ([\d.]+) s, ([\d.]+) s\n/;
 const TIMER = new URL('time-taken.mjs', import.meta.url).href;
 const QUIET = new URL('quiet-mock-timers.mjs', import.meta.url).href;
@@ -33,9 +33,9 @@ export function testFilesIn(sources, compiled) {
 }
 
 /**
- * What each file came to. The runner reports one file after the other, but its events name the
- * module that a test stands in, which may be a kit. So what has come belongs to the file whose end
- * comes next.
+ * Collects the results per file. The runner reports files sequentially, but each event names the
+ * module that defines the test, which may be a shared test kit. Results are therefore attributed to
+ * the next file that ends.
  */
 class Results {
   #passed = 0;
@@ -53,7 +53,7 @@ class Results {
     const text = `${name} (${relative(process.cwd(), file)}:${line})\n${reason}\n`;
     console.log(`not ok ${text}`);
     this.#failures.push(text);
-    // One that was killed, or could not be loaded, fails as a whole.
+    // A file that was killed or could not be loaded fails as a whole.
     if (name === file) this.endFile(file);
   }
 
@@ -67,9 +67,9 @@ class Results {
   }
 }
 
-/** Runs them, so many at once; by file, how many tests passed, and the failures. */
+/** Runs `atOnce` files at a time. Returns the pass count and the failures of each file. */
 export async function runTestFiles(files, atOnce, minutes) {
-  // A runner started by another runner would write that one's protocol instead of our report.
+  // A nested runner would otherwise write its parent's protocol instead of our report.
   delete process.env.NODE_TEST_CONTEXT;
   const imports = `--import=${QUIET} --import=${TIMER}`;
   process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} ${imports}`;
@@ -83,7 +83,7 @@ export async function runTestFiles(files, atOnce, minutes) {
     files: there.map((file) => join(process.cwd(), file)),
     concurrency: atOnce,
     timeout: minutes * 60_000,
-    // A test that failed may leave a client behind, which would look for its servers for ever.
+    // A failed test may leak a client, which would keep reconnecting forever.
     forceExit: true,
   });
   stream.on('test:pass', (event) => {
@@ -98,7 +98,7 @@ export async function runTestFiles(files, atOnce, minutes) {
   });
   stream.on('test:fail', (event) => {
     const error = event.details.error;
-    // The test around a failed one fails for that reason alone and is not counted again.
+    // Do not count a parent test that failed only because of its subtests.
     if (error?.failureType === 'subtestsFailed') return;
     results.fail(event, error?.cause?.stack ?? error?.cause ?? error);
   });
@@ -121,7 +121,7 @@ export async function runTestFiles(files, atOnce, minutes) {
   return results.byFile;
 }
 
-/** The last line of a run, and its exit code. */
+/** Prints the summary line and sets the exit code. */
 export function endRun(results) {
   let [passed, failed] = [0, 0];
   for (const result of results.values()) {

@@ -8,7 +8,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import process from 'node:process';
 import { isMainThread } from 'node:worker_threads';
 
-/** Of this process and its children, by fields 14 to 17 of proc_pid_stat(5). */
+/** The CPU time of this process and its children, from fields 14 to 17 of proc_pid_stat(5). */
 function processorSeconds() {
   if (!existsSync('/proc/self/stat')) {
     const { user, system } = process.cpuUsage();
@@ -18,7 +18,7 @@ function processorSeconds() {
   return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks) / 100, 0);
 }
 
-// What the tests start does not load the runner's modules.
+// Child processes of the tests must not load the runner's modules.
 process.env.NODE_OPTIONS = process.env.NODE_OPTIONS.replace(
   / ?--import=\S+(?:time-taken|quiet-mock-timers)\.mjs/g,
   '',

@@ -26,7 +26,7 @@ for (const file of files) {
   process.exitCode = 1;
 }
 
-/** References without a component, and components that are there twice. */
+/** Finds dangling references and duplicate components. */
 function looseEnds({ metadata, components, dependencies }) {
   const refs = [metadata.component, ...components].map((component) => component['bom-ref']);
   const known = new Set(refs);

@@ -21,7 +21,7 @@ if (npmFile === undefined || (architecture !== undefined && nodeFile === undefin
 }
 
 const said = JSON.parse(readFileSync(npmFile, 'utf8'));
-// npm calls the packages of a workspace by their folders.
+// npm names workspace packages after their directories, so take the name from `bom-ref`.
 const npmPackages = said.components.map((component) => {
   return { ...component, name: component['bom-ref'].replace(/@[^@]*$/, '') };
 });
@@ -90,7 +90,7 @@ function document(component, components, dependencies) {
   };
 }
 
-/** A UUID of version 8: ours to fill. */
+/** Derives a version 8 (custom) UUID from the hash of `text`. */
 function uuidOf(text) {
   const hex = createHash('sha256').update(text).digest('hex');
   const variant = ((Number.parseInt(hex[16], 16) & 3) | 8).toString(16);
@@ -118,7 +118,7 @@ function runtime() {
   };
 }
 
-/** What dpkg has installed. */
+/** Lists the installed packages from dpkg's status file. */
 function debianPackages() {
   const packages = [];
   for (const paragraph of readFileSync(statusFile, 'utf8').split(/\n\n+/)) {
@@ -131,7 +131,7 @@ function debianPackages() {
   return packages.toSorted((a, b) => (a['bom-ref'] < b['bom-ref'] ? -1 : 1));
 }
 
-/** `source` is `NAME` or `NAME (VERSION)`, and absent where it is the package's own. */
+/** `source` is `NAME` or `NAME (VERSION)`, or undefined if it matches the binary package. */
 function debianPackage(name, version, packageArchitecture, source) {
   const upstream = source?.replace(/ \((.*)\)$/, '@$1');
   const qualifiers = [`arch=${packageArchitecture}`, `distro=${DISTRIBUTION}`];

@@ -21,7 +21,7 @@ const LETTERS = { c: Perms.CREATE, d: Perms.DELETE, r: Perms.READ, w: Perms.WRIT
 const COMMON = [
   'admin.serverAddress=127.0.0.1',
   'admin.snapshot.enabled=true',
-  // The smallest interval that Apache takes.
+  // The smallest interval that Apache accepts.
   'admin.rateLimiterIntervalInMS=1',
   `DigestAuthenticationProvider.superDigest=${digestOf(SUPER)}`,
 ];
@@ -93,7 +93,7 @@ const plainHttp: Scenario = {
 
 const quorumOnlyRoot = new Authority('Quorum root');
 
-/** The port trusts `root` and a CA for the quorum alone; the clients' truststore has `root`. */
+/** The port trusts `root` and a quorum-only CA; the clients' truststore has `root`. */
 function overTls(lines: readonly string[], hasClientTrust = true): Scenario {
   const run: Scenario['run'] = (kind, report) =>
     Files.with(async (files) => {
@@ -101,7 +101,7 @@ function overTls(lines: readonly string[], hasClientTrust = true): Scenario {
       const extra = [
         ...COMMON,
         ...lines,
-        // Without the client's settings, the AdminServer alone enables the scheme.
+        // Without the client TLS settings, only the AdminServer enables the x509 scheme.
         ...(hasClientTrust ? [X509_PROVIDER] : []),
         'X509AuthenticationProvider.superUser=CN=root user',
         ...storeLines('ssl.quorum.', own, files.pem(root.pem + quorumOnlyRoot.pem)),

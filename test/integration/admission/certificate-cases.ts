@@ -49,7 +49,7 @@ function twoLevels(upperWanted: WantedAuthority, isReversed = false): Credential
   return chainPem([leaf({}, lower), ...(isReversed ? [upper, lower] : [lower, upper])]);
 }
 
-/** For every port. */
+/** The credentials that are presented to every port. */
 export function basicCredentials(): Credentials {
   const endEntity = leaf({ subject: [[CN, 'bob']] });
   return {

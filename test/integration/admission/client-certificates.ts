@@ -76,7 +76,7 @@ function scenario(settings: string, make: (files: Files, lab: RevocationLab) => 
 
 const pinned = leaf({ subject: [[CN, 'pinned']] }, intermediate);
 
-/** Holders at each level below the root, against a truststore with one of those levels. */
+/** Tests certificates from each level of the chain against a truststore with one of the levels. */
 function trusting(contents: string, store: (files: Files) => string): Scenario {
   return scenario(`truststore: ${contents}`, (files) => ({
     trustStore: store(files),

@@ -50,14 +50,14 @@ function rules(settings: string, text: string, rows: Credentials, lines = SHORT)
   return clients(`auth_to_local ${settings}`, [...lines, line], rows);
 }
 
-/** A server that never asks the KDC, so that it may be given a configuration without one. */
+/** A server that never contacts the KDC, so its configuration does not need to name one. */
 function acceptor(flags: NonNullable<Setup['flags']>): Setup {
   return { flags, jaas: (kdc) => kdc.login('Server', SERVICE, 'isInitiator=false') };
 }
 
 function withKrb5(name: string, text: (kdc: Kdc) => string): Setup {
   return acceptor((kdc) => {
-    // Java finds the realm of its own service by the host.
+    // Java derives the realm of its own service from the hostname.
     const hosts = `[domain_realm]\n localhost = ${REALM}\n`;
     writeFileSync(join(kdc.directory, name), text(kdc) + hosts);
     return [`-Djava.security.krb5.conf=${join(kdc.directory, name)}`];
@@ -70,7 +70,7 @@ function entriesOf(kdc: Kdc, principal: string, version?: number): Buffer[] {
   const entries: Buffer[] = [];
   for (let at = 2; at < keytab.length; at += 4 + keytab.readInt32BE(at)) {
     const entry = keytab.subarray(at, at + 4 + keytab.readInt32BE(at));
-    // The number is there twice: in a byte after the name, its type and a time, and at the end.
+    // The version is stored twice: in a byte after the name, name type and time, and at the end.
     const host = principal.split('/').at(-1) ?? '';
     if (version !== undefined) {
       entry[entry.indexOf(host) + host.length + 8] = version;

@@ -22,7 +22,7 @@ export interface Credential {
   /** Sends an `auth` request. */
   readonly scheme?: string;
   readonly auth?: string;
-  /** Is admitted only if it may read this znode. */
+  /** The client counts as admitted only if it can read this znode. */
   readonly read?: string;
   readonly variant?:
     | 'abandoned'
@@ -91,7 +91,7 @@ async function startProbe(): Promise<(line: string) => Promise<string>> {
   const child = spawn('java', [...options, ...program], { stdio: ['pipe', 'pipe', 'inherit'] });
   const outcomes = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   const output = child.stdout as Socket;
-  // It exits at the end of its input, and keeps this process alive only during an attempt.
+  // The JVM exits when its stdin closes, and keeps this process alive only during an attempt.
   child.unref();
   (child.stdin as Socket).unref();
   return async (line) => {

@@ -17,7 +17,7 @@ import type { Scenario, Server } from './suite.ts';
 export type Credentials = Readonly<Record<string, Credential>>;
 
 export interface Setup {
-  /** Of zoo.cfg. */
+  /** Extra lines for zoo.cfg. */
   readonly lines?: readonly string[];
   readonly jaas?: (kdc: Kdc) => string;
   /** System properties; by default the one that names the KDC's configuration. */
@@ -112,7 +112,7 @@ async function withServers(
       Object.assign(server.environment, {
         JVMFLAGS: properties.join(' '),
         JAVA_TOOL_OPTIONS: [...properties, `-Xbootclasspath/a:${KAFKA_JAR}`].join(' '),
-        // Neither exists: Java needs no directory for its replay cache, and obeys the properties.
+        // Missing paths: Java needs no replay cache directory, and uses the system properties.
         KRB5RCACHEDIR: join(directory, 'absent'),
         KRB5_CONFIG: join(directory, 'absent'),
       });

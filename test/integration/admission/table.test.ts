@@ -22,7 +22,7 @@ function isAdmitted(outcome: Outcome | undefined): boolean {
   return outcome?.startsWith('admitted') === true;
 }
 
-/** It differs from both versions, or admits someone whom the newer one refuses. */
+/** Whether Zabra differs from both Apache versions, or admits a client that the newer refuses. */
 function standsOut({ zabra, older, newer }: Row): boolean {
   return (zabra !== older && zabra !== newer) || (isAdmitted(zabra) && !isAdmitted(newer));
 }

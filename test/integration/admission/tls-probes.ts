@@ -23,7 +23,7 @@ export function dial(port: number, credential: Credential): net.Socket {
   return tls.connect({ ...place, ...LENIENT, ...own });
 }
 
-/** Collects bytes until `read` makes an outcome of them. A closed connection is a refusal. */
+/** Collects bytes until `read` returns an outcome. A closed connection is a refusal. */
 function outcomeOf(socket: net.Socket, read: (bytes: Buffer) => Outcome | null): Promise<Outcome> {
   return new Promise<Outcome>((resolve, reject) => {
     let bytes = Buffer.alloc(0);
@@ -48,7 +48,7 @@ function frame(write: (w: JuteWriter) => void): Uint8Array {
   return w.toBytes();
 }
 
-/** The frames that are complete. A TLS alert in answer to plain text is none. */
+/** Returns the complete frames. A TLS alert in reply to plaintext does not parse as a frame. */
 function framesIn(bytes: Buffer): Buffer[] {
   const end = bytes.length < 4 ? Number.POSITIVE_INFINITY : 4 + bytes.readUInt32BE(0);
   return end > bytes.length ? [] : [bytes.subarray(4, end), ...framesIn(bytes.subarray(end))];
@@ -66,7 +66,7 @@ export function probeClient(port: number, credential: Credential): Promise<Outco
   return outcomeOf(socket, (bytes) => {
     const [, reply] = framesIn(bytes);
     if (reply === undefined) return null;
-    // After the xid, the zxid and the error code.
+    // Skip the xid, the zxid and the error code.
     const r = new JuteReader().reset(reply, 16, reply.length);
     const ids = Array.from({ length: r.int() }, () => `${r.string()}:${r.string()}`);
     const names = ids.filter((id) => id.startsWith('x509:'));
@@ -74,14 +74,14 @@ export function probeClient(port: number, credential: Credential): Promise<Outco
   });
 }
 
-/** Introduces itself to a leader as that server; LEADERINFO is the admission. */
+/** Sends FOLLOWERINFO as server `sid`. The probe is admitted if the leader sends LEADERINFO. */
 export function probeQuorum(port: number, sid: number, credential: Credential): Promise<Outcome> {
   const socket = dial(port, credential);
   socket.write(followerInfo(sid, 0));
   return outcomeOf(socket, ([first]) => (first === 0 ? 'admitted' : null));
 }
 
-/** Sends a vote as that server; the server's own vote is the admission. */
+/** Sends a vote as server `sid`. The probe is admitted if the server replies with its vote. */
 export function probeElection(port: number, sid: number, credential: Credential): Promise<Outcome> {
   const socket = dial(port, credential);
   const vote = frame((w) => {
@@ -94,7 +94,7 @@ export function probeElection(port: number, sid: number, credential: Credential)
   return outcomeOf(socket, (bytes) => (framesIn(bytes).length > 0 ? 'admitted' : null));
 }
 
-/** Listens with that certificate until the provoked server dials; INIT is the admission. */
+/** Listens with this certificate and makes the server connect. Receiving INIT means admission. */
 export async function probeDialing(
   port: number,
   credential: Credential,
@@ -123,7 +123,7 @@ export async function probeDialing(
   });
 }
 
-/** A 200 for a command is the admission. */
+/** Requests a command. HTTP status 200 means that the probe is admitted. */
 export function probeAdmin(
   port: number,
   credential: Credential,

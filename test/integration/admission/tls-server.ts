@@ -120,7 +120,7 @@ interface Launch extends Omit<EnsembleOptions, 'kinds'> {
   readonly myid?: number;
 }
 
-/** `use` is told whether the server serves; if not, it has exited. */
+/** Starts a server and passes `use` whether it is serving; if it is not, it has exited. */
 export async function withServer(
   kind: Server,
   { myid = 1, ...options }: Launch,

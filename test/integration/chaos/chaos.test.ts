@@ -17,7 +17,7 @@ import { REGISTERS, Worker } from './worker.ts';
 const SECONDS = Number(process.env['ZABRA_CHAOS_SECONDS'] ?? 120);
 const SEED = Number(process.env['ZABRA_CHAOS_SEED'] ?? Date.now());
 const WORKERS = 5;
-/** Small files and a quick scrub, so that damage meets many of them. */
+/** Small files and frequent scrubs, so that the damage hits many files. */
 const SETTINGS = [
   'snapCount=600',
   'preAllocSize=64',
@@ -78,7 +78,7 @@ async function openWorkers(
   );
 }
 
-/** Nothing is written any more, so each member must show the final state. */
+/** Writes have stopped, so each member must return the final state. */
 async function readAll(port: number, history: History, workers: readonly Worker[]): Promise<void> {
   const zk = await connect(`127.0.0.1:${port}`);
   try {

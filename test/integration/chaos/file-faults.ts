@@ -17,7 +17,7 @@ const SIDE_FILES = ['acceptedEpoch', 'currentEpoch', WATERMARK_FILE, 'zabra.newe
 const BLOCK_BYTES = 4096;
 const SIDE_RECORD_BYTES = 128;
 
-/** What was done; null if there was nothing to damage, or a purge came first. */
+/** Returns a description of the damage; null if no file qualified or a purge removed it first. */
 export function damageOneFile(directory: string, prng: Prng): string | null {
   const reader = new FileReader({ log: directory, snap: directory });
   try {

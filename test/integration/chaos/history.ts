@@ -55,7 +55,7 @@ export class History {
     return write;
   }
 
-  /** A version has one value, wherever and whenever it is seen, and somebody has written it. */
+  /** Checks that every read of a version returns the same value, and that a client wrote it. */
   onSeen(path: string, version: number, value: string): void {
     const key = `${path} ${version}`;
     assert.equal(value, this.#values.get(key) ?? value, `the value of ${key}`);

@@ -16,12 +16,12 @@ import type { ProxiedEnsemble } from './proxied-ensemble.ts';
 
 const HOLD_MS_MAX = 3000;
 const RECOVERY_MS_MAX = 120_000;
-/** A file was deleted while the server wrote to it. */
+/** The exit code of a server whose file was deleted while it was writing to it. */
 const EXIT_WRITE = 10;
 
 export class Nemesis {
   readonly counts = { kills: 0, pauses: 0, partitions: 0, damages: 0, exits: 0 };
-  /** What was done, for the report of a failure. */
+  /** The actions taken so far, for the failure report. */
   readonly deeds: string[] = [];
   readonly #servers: readonly ServerProcess[];
   readonly #proxies: ProxiedEnsemble;
@@ -84,7 +84,7 @@ export class Nemesis {
     }
   }
 
-  /** All serve, and the scrub of each damaged member has since made a clean pass. */
+  /** Waits until all members serve and each damaged one has then completed a clean scrub. */
   async #awaitRecovery(): Promise<void> {
     const first = new Map<number, number>();
     await waitFor('the recovery of all members', RECOVERY_MS_MAX, async () => {

@@ -32,7 +32,7 @@ export class ProxiedEnsemble {
     }
   }
 
-  /** Separates these members from the others; none heals the partition. */
+  /** Separates these members from the others. An empty list heals the partition. */
   partition(side: readonly number[]): void {
     this.#side = side;
     for (const way of this.#ways) this.#regulate(way);

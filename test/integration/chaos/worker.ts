@@ -26,7 +26,7 @@ export class Worker {
   #sessionId = 0n;
   /** By path, the newest version or count of children that this session knows of. */
   readonly #floors = new Map<string, number>();
-  /** Writes of this session that may still take effect, until a later one has. */
+  /** This session's writes with unknown outcomes. They may take effect until a later one does. */
   #open: Operation[] = [];
   #count = 0;
   #isStopping = false;
@@ -44,7 +44,7 @@ export class Worker {
     return new Worker(zk, path, history, prng);
   }
 
-  /** Until `stop`; rejects at the first violation. */
+  /** Runs until `stop` is called. Rejects at the first violation. */
   async run(): Promise<void> {
     const steps = [this.#write, this.#write, this.#read, this.#create, this.#countChildren];
     try {
@@ -118,7 +118,7 @@ function deadline(): { readonly signal: AbortSignal } {
   return { signal: AbortSignal.timeout(CALL_MS_MAX) };
 }
 
-/** A missing znode, for example, is not what a fault may cause. */
+/** Rethrows errors that an injected fault must not cause, such as a missing znode. */
 function ignoreInterruption(error: unknown): void {
   if (!(error instanceof ZooKeeperError) || ['NONODE', 'NODEEXISTS'].includes(error.code))
     throw error;

@@ -32,7 +32,7 @@ export async function openPage(
   return page;
 }
 
-/** In both themes, and in a narrow window, in which the page must not scroll sideways. */
+/** Checks both themes, and a narrow window, in which the page must not scroll horizontally. */
 export async function assertAccessible(page: Page): Promise<void> {
   await page.evaluate(axe.source);
   for (const [colorScheme, width] of [

@@ -15,7 +15,7 @@ interface StartOptions {
 }
 
 export class ConsoleProcess {
-  /** With the token. */
+  /** The console's URL, including the access token. */
   readonly url: URL;
   readonly #child: ChildProcess;
 
@@ -54,7 +54,7 @@ export class ConsoleProcess {
 }
 
 export class Visitor {
-  /** Everything that the console has answered. */
+  /** All responses received from the console. */
   transcript = '';
   readonly #url: URL;
   readonly #key: string;

@@ -133,7 +133,7 @@ it('saves the first of two conflicting edits, and keeps the second as a draft', 
   await second.getByRole('button', { name: 'Save' }).focus();
   await second.keyboard.down('Enter');
   await second.getByText('Your edit was not saved').waitFor();
-  // The key repeats.
+  // Simulate key auto-repeat.
   await second.keyboard.down('Enter');
   await second.keyboard.up('Enter');
   assert.deepEqual(await second.locator('ins').allTextContents(), ['+edit 0', '+edit 1']);
@@ -178,7 +178,7 @@ it('asks before the Back button discards a draft', async () => {
   await page.waitForURL(/#\/tree\/draft$/);
   assert.equal(await page.getByRole('textbox', { name: 'Data' }).inputValue(), 'unsaved');
   await press(page, 'Cancel');
-  // A draft that was saved needs no question, which the browser would dismiss here.
+  // A saved draft must not trigger a confirmation dialog, which the browser would dismiss.
   await press(page, 'New child');
   await page.getByRole('textbox', { name: 'Name' }).fill('child');
   await page.getByRole('textbox', { name: 'Data' }).fill('saved');

@@ -32,7 +32,7 @@ export const GOOD_CREDENTIALS: readonly Credential[] = [
   { scheme: 'ip', auth: null },
 ];
 
-/** Identities that no ACL here names: it does not matter when they take effect. */
+/** Identities that appear in no ACL here, so it does not matter when they take effect. */
 export const NOISE_CREDENTIALS: readonly Credential[] = [
   { scheme: 'digest', auth: 'noise:1' },
   { scheme: 'ip', auth: '' },
@@ -102,7 +102,7 @@ const ODD_IDS: readonly (readonly [string | null, string | null])[] = [
   [null, null],
 ];
 
-/** Mostly open, unless it is to be strict. */
+/** Returns a random ACL, which is usually open unless `isStrict` is set. */
 export function anyAcl(prng: Prng, isStrict: boolean): readonly AclEntry[] | null {
   const draw = isStrict ? 78 + prng.below(22) : prng.below(100);
   if (draw < 78) return [OPEN];
@@ -115,7 +115,7 @@ export function anyAcl(prng: Prng, isStrict: boolean): readonly AclEntry[] | nul
   return [OPEN, oddEntry(prng)].slice(prng.below(2));
 }
 
-/** Whether somebody may be refused to read a znode with this ACL. */
+/** Whether this ACL may deny READ to some client. */
 export function mayHide(acl: readonly AclEntry[]): boolean {
   const isOpen = ({ perms, scheme }: AclEntry): boolean =>
     scheme === 'world' && (perms & Perms.READ) !== 0;

@@ -16,15 +16,15 @@ import { aclOf, flagsOf, hasNullPath, partsOf, pathsOf } from './request-parts.t
 export interface BarredInput {
   readonly name: string;
   readonly reason: string;
-  /** Requests that are drawn again; absent where programs cannot express the input at all. */
+  /** Matches requests that must be regenerated. Absent if programs cannot express the input. */
   readonly bars?: (request: Request, slot: number) => boolean;
 }
 
-/** Answers of these repeat paths that no znode has. */
+/** Operations whose responses echo a path even if no such znode exists. */
 const ECHOES: readonly number[] = [OpCode.sync, OpCode.setWatches, OpCode.setWatches2];
 const SUPPLEMENTARY = /[\u{10000}-\u{10ffff}]/u;
 
-/** For every version. */
+/** The inputs that are excluded for every version. */
 export const BARRED: readonly BarredInput[] = [
   {
     name: 'ttl-without-ttl-flags',

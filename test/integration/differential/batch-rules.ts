@@ -10,7 +10,7 @@ import { QUOTA_ROOT } from './paths.ts';
 import type { Request } from './program.ts';
 import { aclEntriesOf, isWrite, partsOf, pathsOf } from './request-parts.ts';
 
-/** In a batch of their own. */
+/** Requests that must be the only one in their batch. */
 export const ALONE: readonly BarredInput[] = [
   {
     name: 'quota-in-a-pipeline',
@@ -36,7 +36,7 @@ export const ALONE: readonly BarredInput[] = [
   },
 ];
 
-/** At the end of their batch. */
+/** Requests that must be the last in their batch. */
 export const LAST: readonly BarredInput[] = [
   {
     name: 'writes-behind-set-acl',

@@ -52,7 +52,7 @@ export async function runCampaign(
   return { operations: done, coverage, failure };
 }
 
-/** The same mismatch with fewer steps; the failure itself when it does not show again. */
+/** Reduces a failure to fewer steps. Returns it unchanged if it does not reproduce. */
 async function shrink(whole: Failure, options: PairOptions): Promise<Failure> {
   const program = whole.result.performed.map(({ step }) => step);
   const trials = new Trials(options);

@@ -24,14 +24,14 @@ export interface PerformedStep {
 
 export interface Mismatch {
   readonly slot: number;
-  /** The first lines that differ; empty where one side has no more. */
+  /** The first line that differs, from each server; empty if that transcript has ended. */
   readonly real: string;
   readonly ours: string;
 }
 
 export interface RunResult {
   readonly performed: readonly PerformedStep[];
-  /** Of the last step performed. */
+  /** The mismatch in the last step performed, if any. */
   readonly mismatch: Mismatch | null;
   /** The servers have used up the same number of zxids, so that another run can follow. */
   readonly isInStep: boolean;
@@ -40,7 +40,7 @@ export interface RunResult {
 export interface Ports {
   readonly real: number;
   readonly ours: number;
-  /** The client port of Apache's leader, where clients speak to its follower. */
+  /** The client port of Apache's leader, if clients connect to its follower. */
   readonly realLeader?: number;
 }
 

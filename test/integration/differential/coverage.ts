@@ -25,7 +25,7 @@ const IN_MULTI =
 /** NodeCreated, NodeDeleted, NodeDataChanged, NodeChildrenChanged. */
 const EVENTS = 'event 1,event 2,event 3,event 4';
 
-/** What twenty thousand operations cannot miss. */
+/** The cases that a campaign of 20,000 operations must cover. */
 const EXPECTED: readonly string[] = [
   ...OPERATIONS.split(' ').map((name) => `${name} OK`),
   ...REFUSALS.split(','),
@@ -49,12 +49,12 @@ export class Coverage {
     return this.#counts.get(what) ?? 0;
   }
 
-  /** What was expected and never met. */
+  /** Returns the expected cases that never occurred. */
   missing(): string[] {
     return EXPECTED.filter((what) => this.of(what) === 0);
   }
 
-  /** Of the operations inside a multi; the end is none. */
+  /** Counts the results of the operations in a multi, excluding the terminator. */
   #countResults(body: string): void {
     for (const [, type, code] of body.matchAll(
       /[[,] ?(create|create2|delete|setData|check|error) (-?\d+)/g,

@@ -17,11 +17,11 @@ import {
 } from '@zabra/protocol';
 import type { Names } from './names.ts';
 
-/** Longer data is shown by its checksum, bytes. */
+/** Data longer than this many bytes is shown as a checksum. */
 const DATA_SHOWN_MAX = 96;
 const TIME_SLACK_MS = 3_600_000;
 
-/** Body of a reply to `opcode` whose header said `err`. */
+/** Decodes the body of a reply to `opcode`. `err` is the error code from its header. */
 export function decodeBody(r: JuteReader, opcode: number, err: number, names: Names): string {
   return (err === ErrorCode.OK ? decodeSuccess(r, opcode, names) : '') + leftovers(r);
 }
@@ -115,7 +115,7 @@ function stat(r: JuteReader, names: Names): string {
   );
 }
 
-/** A time is either none or about now. */
+/** Normalizes a timestamp, which should be either 0 or close to the current time. */
 function time(ms: number): string {
   if (ms === 0) return '0';
   return Math.abs(ms - Date.now()) < TIME_SLACK_MS ? 'now' : `at ${ms}`;
@@ -130,7 +130,7 @@ function data(r: JuteReader, names: Names): string {
   const bytes = r.bytes();
   if (bytes === null) return 'null';
   const text = Buffer.from(bytes).toString('latin1');
-  // A configuration: of each ensemble with its own ports.
+  // Mask the ports in a configuration, because they differ between ensembles.
   if (text.startsWith('server.1=')) return JSON.stringify(text.replaceAll(/:\d{5}/g, ':port'));
   if (bytes.length > DATA_SHOWN_MAX) {
     return `${bytes.length} bytes of crc ${crc32(bytes, 0, bytes.length).toString(16)}`;

@@ -44,7 +44,7 @@ const inMulti = ([opcode, ...fields]: Call): Field[] => [
 interface Row {
   readonly name: string;
   readonly calls: readonly Call[];
-  /** What must be seen in the end, a pattern a line. */
+  /** Patterns that must match lines of the transcript, in this order. */
   readonly seen: readonly RegExp[];
 }
 
@@ -203,7 +203,7 @@ describe('intentional differences in the replies of Zabra', { concurrency: 1 }, 
         assert.ok(at >= 0, `${pattern} is not in\n${lines.join('\n')}`);
         from = at + 1;
       }
-      // Nothing follows the end of a connection.
+      // If the connection closes, that must be the last entry.
       assert.ok(!lines.slice(0, -1).includes('closed'));
     });
   });

@@ -15,7 +15,7 @@ export const DIFFERENCES_BEFORE_3_10: readonly Difference[] = [
   },
 ];
 
-/** No transaction causes what setWatches makes up. */
+/** Whether setWatches generated this event for a hidden znode. Such events have no zxid. */
 function isHiddenCatchUp(entry: Entry, pair: Pair): boolean {
   return entry.kind === 'event' && entry.zxid === '-1' && pair.hidden.has(pathOfEvent(entry.body));
 }

@@ -38,7 +38,7 @@ function connect(zxidBack: number): Step {
 const READ = batch(asked(OpCode.getData));
 const CLOSE = batch(asked(OpCode.closeSession));
 const EXISTS = batch(asked(OpCode.exists, '$/hidden'));
-/** Nobody but one host may read it. */
+/** Restricts access to the znode to a single IP address. */
 const HIDE = batch(asked(OpCode.setACL, '$/hidden', [{ perms: 31, scheme: 'ip', id: '1.2.3.4' }]));
 
 interface Row {
@@ -46,7 +46,7 @@ interface Row {
   readonly step: Step;
   readonly real: readonly Entry[];
   readonly ours: readonly Entry[];
-  /** Versions for which they count as equal. */
+  /** The versions for which the two transcripts count as equal. */
   readonly equalFor: readonly ApachePeer[];
 }
 

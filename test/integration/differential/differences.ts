@@ -31,7 +31,7 @@ export interface Difference {
   readonly forgive: (pair: Pair) => Pair;
 }
 
-/** To every version. */
+/** The differences that apply to every version. */
 export const DIFFERENCES: readonly Difference[] = [
   {
     name: 'auth-reply-overtakes',
@@ -107,7 +107,7 @@ const BY_PEER: Readonly<Record<ApachePeer, readonly Difference[]>> = {
   '3.8.0': [...DIFFERENCES_BEFORE_3_9, ...SINCE_3_9],
 };
 
-/** Both sides after every difference of this version. */
+/** Normalizes both transcripts with every difference that applies to this version. */
 export function forgive(pair: Pair, peer: ApachePeer): Pair {
   return BY_PEER[peer].reduce((left, difference) => difference.forgive(left), pair);
 }
@@ -120,14 +120,14 @@ function authLast(entries: readonly Entry[]): readonly Entry[] {
   return [...entries.filter((entry) => !isAuth(entry)), ...entries.filter(isAuth)];
 }
 
-/** Without the answer to the closing ping, where both are closed and ours had none. */
+/** Drops Apache's reply to the final ping if both connections closed and Zabra sent none. */
 function withoutLatePing(real: readonly Entry[], ours: readonly Entry[]): readonly Entry[] {
   const isPing = (entry: Entry): boolean => entry.kind === 'reply' && entry.request === -1;
   const isClosed = real.at(-1)?.kind === 'closed' && ours.at(-1)?.kind === 'closed';
   return isClosed && !ours.some(isPing) ? real.filter((entry) => !isPing(entry)) : real;
 }
 
-/** The answer that says expired. */
+/** Whether the entry is a connect response that reports an expired session. */
 function isRefusal({ kind, body }: Entry): boolean {
   return kind === 'connected' && body.includes('session 0 ');
 }
@@ -143,7 +143,7 @@ function endsSession(entry: Entry): entry is ReplyEntry {
   return entry.kind === 'reply' && entry.opcode === OpCode.closeSession;
 }
 
-/** Neighbours of one scheme and the same perms, which is what an expansion leaves. */
+/** Sorts adjacent ACL entries with equal scheme and perms, as produced by expanding `auth`. */
 function sortEqualPerms(entry: Entry): Entry {
   if (entry.kind !== 'reply' || entry.opcode !== OpCode.getACL) return entry;
   const body = entry.body.replace(EQUAL_PERMS, (run) => run.split(', ').toSorted().join(', '));
@@ -155,7 +155,7 @@ function withoutPartialReads(entry: Entry): Entry {
   return entry.err === ErrorCode.MARSHALLINGERROR ? { ...entry, body: '' } : entry;
 }
 
-/** Events with nothing but events between them, and of one transaction, in an order of text. */
+/** Sorts consecutive events of the same transaction by their text. */
 function sortEvents(entries: readonly Entry[]): readonly Entry[] {
   const sorted = [...entries];
   let start = 0;

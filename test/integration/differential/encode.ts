@@ -13,9 +13,9 @@ import type { Names } from './names.ts';
 import type { ConnectStep, Field, PasswordChoice, Request } from './program.ts';
 
 const FILLING = 0x66;
-/** Of a frame's and a buffer's length, and of an int. */
+/** The size of an int, and of the length prefix of a frame or buffer. */
 const LENGTH_BYTES = 4;
-/** Resumed by programs that never made the session they name. */
+/** The session ID used when a program resumes a session that it never created. */
 const NO_SUCH_SESSION = { hi: 0x0100_0000, lo: 0x1234_0000 };
 
 export function encodeRequest(w: JuteWriter, request: Request, names: Names): void {

@@ -83,16 +83,16 @@ const FAULTS: readonly FrameFault[] = [
   'word',
 ];
 const UNKNOWN_OPCODES: readonly number[] = [0, OpCode.check, OpCode.error, 10, 99, 108, 5000, -2];
-/** Xids that a request may carry without meaning anything by them. */
+/** Unusual xids that must have no special effect on an ordinary request. */
 const ODD_XIDS: readonly number[] = [0, -3, -5, Xid.SET_WATCHES, 2_147_483_647, 1];
-/** Those of auth requests are used for nothing else. */
+/** Auth requests have their own range of xids, starting here. */
 const AUTH_XID_FIRST = 1_000_000_000;
-/** Less than the fields that must be there. */
+/** Limits the bytes cut from a connect request to less than the size of its required fields. */
 const CONNECT_CUT_MAX = 38;
 const ZXID_FUTURE = -1_000_000;
 
 interface Slot {
-  /** The session of the connection, or the one that was left. */
+  /** The label of the slot's current session, or of the one that it disconnected from. */
   label: string | null;
   open: boolean;
 }
@@ -133,7 +133,7 @@ export class Generator {
     const prng = this.#prng;
     const slot = prng.below(SLOT_COUNT);
     if (this.#slots[slot]?.open !== true) {
-      // The first slot is there most of the time, so that somebody does the work.
+      // Keep the first slot connected most of the time, so that the program makes progress.
       if (slot === 0 || prng.chance(1, 2)) this.#connect(slot);
       return;
     }
@@ -166,7 +166,7 @@ export class Generator {
     this.#push(slot, requests);
   }
 
-  /** Several connections read at the same time: nothing that they do can be told apart. */
+  /** Reads on several connections concurrently. Their interleaving cannot affect the results. */
   #readsOfAll(): void {
     const parts = this.#slots.flatMap((state, slot) => {
       if (!state.open) return [];
@@ -209,7 +209,7 @@ export class Generator {
     this.#close(slot);
   }
 
-  /** One thing that makes the server close the connection. */
+  /** Generates an input that makes the server close the connection. */
   #fatal(slot: number): void {
     const prng = this.#prng;
     const draw = prng.below(4);
@@ -220,7 +220,7 @@ export class Generator {
       if (isBarred(request, slot, this.#peer)) return;
       this.#push(slot, [request]);
     } else if (draw === 2) {
-      // An auth packet or token that ends early is fatal, other requests are answered.
+      // A truncated auth packet or SASL token is fatal; other truncated requests get a reply.
       const token = this.#make(OpCode.sasl, [{ t: 'data', v: 'token' }]);
       const whole = prng.chance(1, 2) ? token : this.#auth(prng.pick(GOOD_CREDENTIALS));
       this.#push(slot, [{ ...whole, cut: 1 + prng.below(6) }]);
@@ -276,7 +276,7 @@ export class Generator {
     return this.#prng.chance(4, 5) ? 'right' : this.#prng.pick(PASSWORDS);
   }
 
-  /** What is sent before the answer to the handshake. */
+  /** Generates the requests that are sent before the connect response arrives. */
   #pipelined(slot: number): readonly Request[] {
     if (!this.#prng.chance(1, 4)) return [];
     return Array.from({ length: 1 + this.#prng.below(3) }, () => this.#plainRead(slot));
@@ -298,23 +298,23 @@ export class Generator {
     return this.#make(OpCode.ping, []);
   }
 
-  /** What the tree will probably look like afterwards. */
+  /** Updates the known paths with the request's likely effect on the tree. */
   #learn(request: Request): void {
     const path = pathOf(request);
     if (path === null) return;
     if (request.opcode === OpCode.delete) this.#paths.onDelete(path);
     if (!isCreate(request.opcode)) return;
     const flags = flagsOf(request);
-    // Ephemerals go with their sessions.
+    // Ephemerals are not tracked, because they are deleted with their sessions.
     if (!isSequentialMode(flags) && !isEphemeralMode(flags)) this.#paths.onCreate(path);
   }
 
-  /** Now and then a body ends early, goes on behind its end, or has a field that cannot be. */
+  /** Occasionally truncates the body, appends extra bytes, or makes a field malformed. */
   #damage(request: Request): Request {
     const prng = this.#prng;
     const { opcode, fields } = request;
     if (!prng.chance(1, 25) || fields.some(({ t }) => t === 'fill')) return request;
-    // A token that cannot be read ends the connection.
+    // A malformed SASL token would close the connection.
     const mayFail = opcode !== OpCode.sasl;
     const isList = opcode === OpCode.multi || opcode === OpCode.multiRead;
     if (mayFail && !isList && prng.chance(1, 2)) {
@@ -326,7 +326,7 @@ export class Generator {
 
   #make(opcode: number, fields: readonly Field[]): Request {
     const prng = this.#prng;
-    // A reply out of its place is known by its xid.
+    // A reply that may arrive out of order needs a unique xid to be matched.
     if (mayOvertake(opcode)) return { xid: this.#authXid++, opcode, fields, cut: 0 };
     const xid = prng.chance(1, 40) ? prng.pick(ODD_XIDS) : this.#xid++;
     return { xid, opcode, fields, cut: 0 };
@@ -338,7 +338,7 @@ export class Generator {
   }
 
   #push(slot: number, requests: readonly Request[]): void {
-    // Bytes that follow the end of a connection would reset it, and what it said last be lost.
+    // Bytes sent after the server closes would reset the connection and lose its last replies.
     const ends = requests.some(({ opcode }) => opcode === OpCode.closeSession);
     const pieces = !ends && this.#prng.chance(1, 6) ? 2 + this.#prng.below(PIECES_MAX - 1) : 1;
     this.#steps.push({ kind: 'batch', parts: [{ slot, requests }], pieces });

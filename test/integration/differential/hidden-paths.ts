@@ -11,7 +11,7 @@ import { aclOf, flagsOf, isCreate, type Part, partsOf, pathOf } from './request-
 
 export class HiddenPaths {
   #paths = new Set<string>();
-  /** Of sequential creates. */
+  /** The path prefixes of sequential creates. */
   #prefixes: string[] = [];
 
   /** Each run has its own subtree, `$`. Znodes outside it keep their ACLs from earlier runs. */
@@ -21,7 +21,7 @@ export class HiddenPaths {
     this.#prefixes = this.#prefixes.filter(isShared);
   }
 
-  /** Before the step runs. */
+  /** Call before the step runs. */
   learn(step: Step): void {
     if (step.kind !== 'batch') return;
     for (const { requests } of step.parts) {

@@ -14,12 +14,12 @@ import type { Entry } from './transcript.ts';
 export interface Pending {
   readonly xid: number;
   readonly opcode: number;
-  /** Place in the step, -1 for the closing ping. */
+  /** The request's index in the step; -1 for the final ping. */
   readonly request: number;
 }
 
 const HEADER_BYTES = 16;
-/** A server that has not answered after so many pieces of time never will. */
+/** The number of wait intervals after which a server is considered unresponsive. */
 const SILENCE_PIECES = 20;
 const SILENCE_PIECE_MS = 1000;
 const READ_BYTES_MAX = 64 * 1024 * 1024;
@@ -103,14 +103,14 @@ export class Link {
     return taken;
   }
 
-  /** Ends without a trace in the transcript. */
+  /** Closes the socket without adding an entry to the transcript. */
   async destroy(): Promise<void> {
     this.#socket.destroy();
     await this.#waitFor(() => this.#closed);
     this.#entries = [];
   }
 
-  /** Time is counted in pieces, so that a machine that stood still for a while does no harm. */
+  /** Counts wait intervals instead of elapsed time, so that a machine stall causes no timeout. */
   async #waitFor(condition: () => boolean): Promise<void> {
     for (let piecesLeft = SILENCE_PIECES; !condition(); ) {
       if (piecesLeft === 0) {
@@ -123,7 +123,7 @@ export class Link {
     }
   }
 
-  /** True when the time is over, false when something arrived before. */
+  /** Returns true on timeout, or false if something arrives first. */
   async #sleep(ms: number): Promise<boolean> {
     return await new Promise((resolve) => {
       const timer = setTimeout(() => resolve(true), ms);
@@ -184,7 +184,7 @@ export class Link {
     );
     const found = early < 0 ? undefined : this.#pending.splice(early, 1)[0];
     if (found !== undefined) return found;
-    // Nothing behind it can be matched either: what waits is told that it will wait in vain.
+    // Later replies cannot be matched either, so callers must stop waiting for them.
     this.#isLost = true;
     return { xid, opcode: OpCode.error, request: -2 };
   }

@@ -26,7 +26,7 @@ const CREATE_OPCODES = [OpCode.create, OpCode.create2, OpCode.createContainer] a
 export function multiOperation(prng: Prng, paths: PathPool): Operation {
   const parts = prng.chance(1, 2) ? story(prng, paths) : mixture(prng, paths);
   const fields = parts.flatMap((part) => [...header(part.opcode, false, -1), ...part.fields]);
-  // Now and then the end is missing, or says something else behind its `done`.
+  // Occasionally omit the terminator, or use unusual values in its fields other than `done`.
   if (prng.chance(1, 60)) return { opcode: OpCode.multi, fields };
   const end = prng.chance(1, 30) ? header(OpCode.create, true, 5) : END;
   return { opcode: OpCode.multi, fields: [...fields, ...end] };
@@ -47,10 +47,10 @@ export function multiReadOperation(prng: Prng, paths: PathPool): Operation {
   return { opcode: OpCode.multiRead, fields: [...fields, ...END] };
 }
 
-/** The life of a znode and its child, from anywhere to anywhere, each step where it is wanted. */
+/** Returns a random slice of a znode's and its children's lifecycle, with a few steps omitted. */
 function story(prng: Prng, paths: PathPool): readonly Operation[] {
   const path = (prng.chance(1, 4) ? paths.fresh() : null) ?? paths.unused();
-  // Of the whole life, few come as far as its end.
+  // Few slices reach the final delete, so sometimes generate only a create and a delete.
   if (prng.chance(1, 8)) return [plainCreate(path, ''), versioned(OpCode.delete, path, 0)];
   const other = paths.ordinary();
   const steps: Operation[] = [
@@ -81,7 +81,7 @@ function mixedPart(prng: Prng, paths: PathPool): Operation {
   if (draw < 60) return deleteOperation(prng, paths);
   if (draw < 78) return setDataOperation(prng, paths);
   if (draw < 97) return versioned(OpCode.check, paths.any(), prng.pick(VERSIONS));
-  // What may not stand in a multi spoils all of it.
+  // An operation that is not allowed in a multi makes the whole request fail.
   if (draw < 98) return setAclOperation(prng, paths);
   const fields: Field[] = [
     { t: 'path', v: paths.any() },

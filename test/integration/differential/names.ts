@@ -7,7 +7,7 @@
 import { counterOf, type Int64, int64Hex, ZXID_NONE } from '@zabra/protocol';
 
 export class Names {
-  /** Path of the run's subtree; stands nowhere else in any path. */
+  /** The path of the run's subtree. This string occurs nowhere else in any path. */
   readonly root: string;
   /** Last zxid before the run. */
   readonly zxidBase: number;
@@ -29,7 +29,7 @@ export class Names {
     return path.replaceAll(this.root, '$');
   }
 
-  /** A zxid as `+n` behind the base; an older one without its epoch; as it is when it is none. */
+  /** Formats a zxid as `+n` after the base, an older one as its counter, and 0 or less as is. */
   zxid(zxid: number): string {
     if (zxid > this.zxidBase) return `+${zxid - this.zxidBase}`;
     return String(zxid > 0 ? counterOf(zxid) : zxid);
@@ -48,7 +48,7 @@ export class Names {
     return this.#sessions.get(label);
   }
 
-  /** Of an id on the wire; 0 is nobody. */
+  /** Returns the label of a session ID from the wire; 0 means no session. */
   session(hi: number, lo: number): string {
     const hex = int64Hex(hi, lo);
     return hex === '0' ? '0' : (this.#labels.get(hex) ?? `unknown session 0x${hex}`);

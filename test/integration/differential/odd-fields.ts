@@ -6,10 +6,10 @@
 import type { Prng } from '@zabra/protocol';
 import type { Field } from './program.ts';
 
-/** A null would be another thing to ask, and is drawn elsewhere. */
+/** Invalid lengths. -1 (null) is a different case, which is generated elsewhere. */
 const LENGTHS: readonly string[] = ['fffffffe', '80000000', '7fffffff', '00100000', '00200000'];
 const BOOLS: readonly string[] = ['02', 'ff'];
-/** Sequences that end early, are too long or go too far, and surrogates. */
+/** Invalid UTF-8: truncated, overlong and out-of-range sequences, and surrogates. */
 const TAILS: readonly string[] = [
   'ff',
   '80',
@@ -28,7 +28,7 @@ const TAILS: readonly string[] = [
   'f4908080',
 ];
 
-/** The same fields with one of them spoilt, or as they are when none can be. */
+/** Returns the fields with one of them malformed, or unchanged if that is not possible. */
 export function withOddField(fields: readonly Field[], prng: Prng): readonly Field[] {
   const at = prng.below(Math.max(1, fields.length));
   const field = fields[at];

@@ -14,11 +14,11 @@ const SUFFIX_DIGITS = 10;
 const KNOWN_MAX = 24;
 const DEPTH_MAX = 4;
 
-/** Below it lies a hard quota, which both servers judge by what is applied, not by what waits. */
+/** Has a hard quota. Writes below it are never pipelined (see `batch-rules.ts`). */
 export const QUOTA_ROOT = '$/q';
 export const QUOTA_LIMITS = `/zookeeper/quota${QUOTA_ROOT}/zookeeper_limits`;
 export const QUOTA_STATS = `/zookeeper/quota${QUOTA_ROOT}/zookeeper_stats`;
-/** A znode below it that has a quota of its own. */
+/** A child of `QUOTA_ROOT` that has its own quota. */
 export const INNER_QUOTA = `${QUOTA_ROOT}/a`;
 export const INNER_LIMITS = `/zookeeper/quota${INNER_QUOTA}/zookeeper_limits`;
 export const INNER_STATS = `/zookeeper/quota${INNER_QUOTA}/zookeeper_stats`;
@@ -79,14 +79,14 @@ const ODD: readonly (string | null)[] = [
   '/nowhere/x',
 ];
 
-/** Below it ACLs are mostly strict. */
+/** Matches the subtrees in which most ACLs are restrictive. */
 const LOCKED = /\/l(?:\/|$)/;
 
 export function isLocked(path: string | null): boolean {
   return path !== null && LOCKED.test(path);
 }
 
-/** Knows which paths the program has probably made, so that most operations find something. */
+/** Tracks the paths that the program has probably created, so that most operations hit a znode. */
 export class PathPool {
   readonly #prng: Prng;
   readonly #known: string[] = [];
@@ -95,7 +95,7 @@ export class PathPool {
     this.#prng = prng;
   }
 
-  /** A path that a careful client could use. */
+  /** Returns a path that a well-behaved client could use. */
   ordinary(): string {
     const prng = this.#prng;
     const draw = prng.below(100);
@@ -113,12 +113,12 @@ export class PathPool {
     return this.#prng.chance(1, 16) ? this.#prng.pick(ODD) : this.ordinary();
   }
 
-  /** A path for a list of them, which has no nulls. */
+  /** Returns a path for use in a list, so never null. */
   listed(): string {
     return this.any() ?? '$';
   }
 
-  /** What a create is asked for: mostly a child of something that is there. */
+  /** Returns a path to create, usually a child of an existing znode. */
   fresh(): string | null {
     const prng = this.#prng;
     const draw = prng.below(20);
@@ -127,12 +127,12 @@ export class PathPool {
     return this.#below(draw < 9 ? '$' : this.#made());
   }
 
-  /** A child that no other operation makes. */
+  /** Returns a child path that no other operation creates. */
   unused(): string {
     return `${this.#made()}/${this.#prng.pick(UNUSED_NAMES)}`;
   }
 
-  /** What a sequential create is asked for. */
+  /** Returns a path prefix for a sequential create. */
   sequential(): string {
     const parent = this.#prng.chance(1, 3) ? '$' : this.#made();
     return `${parent}/${this.#prng.pick(SEQUENTIAL_NAMES)}`;

@@ -21,9 +21,9 @@ export type Field =
   | { readonly t: 'text'; readonly v: string | null }
   | { readonly t: 'path'; readonly v: string | null }
   | { readonly t: 'paths'; readonly v: readonly string[] | null }
-  /** Text, or so many bytes of filling. */
+  /** Text, or a number of filler bytes. */
   | { readonly t: 'data'; readonly v: string | number | null }
-  /** A path, and bytes behind it, in hex, that are no UTF-8. */
+  /** A path followed by invalid UTF-8 bytes, which are given in hex. */
   | { readonly t: 'odd-path'; readonly v: readonly [path: string, tail: string] }
   /** Any bytes in place of a field, hex. */
   | { readonly t: 'hex'; readonly v: string }
@@ -37,7 +37,7 @@ export interface Request {
   readonly xid: number;
   readonly opcode: number;
   readonly fields: readonly Field[];
-  /** Above 0: so many bytes of the body are left out at its end. Below 0: so many more are sent. */
+  /** If positive, the bytes cut from the end of the body; if negative, the extra bytes added. */
   readonly cut: number;
 }
 
@@ -53,13 +53,13 @@ export interface ConnectStep {
   readonly session: SessionChoice;
   readonly password: PasswordChoice;
   readonly timeoutMs: number;
-  /** Distance behind the last zxid seen; below 0 it lies in the future. */
+  /** Subtracted from the last zxid seen. A negative value gives a future zxid. */
   readonly zxidBack: number;
   /** Null leaves the byte out. */
   readonly readOnly: boolean | null;
-  /** Bytes that the connect request lacks at its end. */
+  /** The number of bytes cut from the end of the connect request. */
   readonly cut: number;
-  /** Sent right behind the connect request, before its answer. */
+  /** Sent directly after the connect request, without waiting for its response. */
   readonly requests: readonly Request[];
 }
 
@@ -67,11 +67,11 @@ export interface ConnectStep {
 export interface BatchStep {
   readonly kind: 'batch';
   readonly parts: readonly { readonly slot: number; readonly requests: readonly Request[] }[];
-  /** Pieces in which the bytes of a part are handed to the network. */
+  /** The number of socket writes that each part is split into. */
   readonly pieces: number;
 }
 
-/** The client lets its connection fall; the session lives on. */
+/** The client drops its connection without closing the session. */
 export interface DropStep {
   readonly kind: 'drop';
   readonly slot: number;
@@ -79,7 +79,7 @@ export interface DropStep {
 
 export type FrameFault = 'negative-length' | 'too-long' | 'shorter-than-a-header' | 'word';
 
-/** Something that is no request; the server closes the connection. */
+/** Input that is not a valid request, and makes the server close the connection. */
 export interface FaultStep {
   readonly kind: 'fault';
   readonly slot: number;
@@ -91,7 +91,7 @@ export type Program = readonly Step[];
 
 export const SLOT_COUNT = 4;
 
-/** What counts as an operation: every request, and every step that is not made of them. */
+/** Counts one operation per request, plus one if the step is not a batch. */
 export function operationCount(step: Step): number {
   if (step.kind === 'connect') return 1 + step.requests.length;
   if (step.kind !== 'batch') return 1;

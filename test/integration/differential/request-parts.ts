@@ -35,12 +35,12 @@ export function isWrite(opcode: number): boolean {
   return WRITES.has(opcode);
 }
 
-/** Operations that Java answers from the thread that reads. */
+/** Whether Apache replies from its reader thread, so that the reply may overtake earlier ones. */
 export function mayOvertake(opcode: number): boolean {
   return opcode === OpCode.auth || opcode === OpCode.sasl;
 }
 
-/** The operations of a multi without its end, or the request itself. */
+/** The operations of a multi without its terminator, or else the request itself. */
 export function partsOf(request: Request): readonly Part[] {
   const { opcode, fields } = request;
   if (opcode !== OpCode.multi && opcode !== OpCode.multiRead) return [request];
@@ -59,7 +59,7 @@ export function partsOf(request: Request): readonly Part[] {
   return parts;
 }
 
-/** Of a part; null also when it has none. */
+/** Returns the part's path, or null if the path is null or absent. */
 export function pathOf({ fields }: Part): string | null {
   const [first] = fields;
   return first?.t === 'path' ? first.v : null;
@@ -70,13 +70,13 @@ export function aclOf({ fields }: Part): readonly AclEntry[] | null {
   return field?.t === 'acl' ? field.v : null;
 }
 
-/** Of a create; -1 of anything else. */
+/** Returns the flags of a create, or -1 for any other operation. */
 export function flagsOf({ opcode, fields }: Part): number {
   const flags = fields[3];
   return isCreate(opcode) && flags?.t === 'int' ? flags.v : -1;
 }
 
-/** All paths of a request, also those of lists. */
+/** Returns all paths in a request, including those in lists. */
 export function pathsOf(request: Request): readonly string[] {
   return request.fields.flatMap((field) => {
     if (field.t === 'path') return field.v === null ? [] : [field.v];
@@ -89,7 +89,7 @@ export function aclEntriesOf(request: Request): readonly AclEntry[] {
   return partsOf(request).flatMap((part) => aclOf(part) ?? []);
 }
 
-/** Whether its bytes may be no record at all. */
+/** Whether the encoded request may fail to parse. */
 export function isDamaged({ cut, fields }: Request): boolean {
   return cut > 0 || fields.some(({ t }) => t === 'hex');
 }

@@ -34,7 +34,7 @@ describe('the differential test', { concurrency: 1 }, () => {
     const operations = performed.reduce((sum, { step }) => sum + operationCount(step), 0);
     const text = renderFailure(failure);
     assert.ok(operations <= SHRUNK_MAX, text);
-    // It sees NOAUTH on one side only.
+    // Only one of the servers returns NOAUTH.
     assert.match(`${mismatch?.real} against ${mismatch?.ours}`, /-102/);
     assert.match(text, /seed 2 .*shrunk/);
   });

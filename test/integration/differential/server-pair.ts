@@ -22,10 +22,10 @@ export const CONFIGURATION: readonly string[] = [
   'extendedTypesEnabled=true',
   'enforceQuota=true',
 ];
-/** It has no key in `zoo.cfg`: every JVM reads the one variable, our server the other. */
+/** Not a `zoo.cfg` key, so it is set in JAVA_TOOL_OPTIONS (Apache) and SERVER_JVMFLAGS (Zabra). */
 const NO_SWEEPS = '-Dznode.container.checkIntervalMs=100000000';
 
-/** Of either ensemble: clients of one that has several members speak to one that follows. */
+/** The size of both ensembles. If there are several members, clients connect to a follower. */
 const MEMBER_COUNT: Readonly<Record<ApachePeer, number>> = {
   '3.10.0': 1,
   '3.9.5': 1,
@@ -43,11 +43,11 @@ const REAL_KIND: Readonly<Record<ApachePeer, ApacheKind>> = {
 };
 
 export interface PairOptions {
-  /** Whose rules the comparison follows. */
+  /** The Apache version whose rules the comparison follows. */
   readonly peer: ApachePeer;
-  /** The server that is right. */
+  /** The reference server. */
   readonly realKind: ServerKind;
-  /** Lines for its configuration alone. */
+  /** Extra configuration lines for the reference server only. */
   readonly realExtra: readonly string[];
 }
 
@@ -83,7 +83,7 @@ export class ServerPair {
     return new ServerPair(real, ours, { ...ports, realLeader: (await real.leader()).clientPort });
   }
 
-  /** Prints the log of a server that has ended by itself. */
+  /** Stops both ensembles, and prints the logs if a server exited unexpectedly. */
   async end(): Promise<void> {
     await Promise.all(
       [this.#real, this.#ours].map((ensemble) => ensemble.end(!isRunning(ensemble))),
@@ -95,10 +95,10 @@ function isRunning(ensemble: TestEnsemble): boolean {
   return ensemble.servers.every((server) => server.running);
 }
 
-/** Of a server that does not lead others. */
+/** Returns the client port of a follower or standalone server. */
 async function portOf(ensemble: TestEnsemble): Promise<number> {
   for (const server of ensemble.servers) {
-    // A server that gives no answer is of no role yet.
+    // A server has no role until it is serving.
     if ((await server.waitUntilServing()) !== 'leader') return server.clientPort;
   }
   throw new Error('All servers lead');

@@ -46,7 +46,7 @@ function setupStep(label: string, kind: 'new' | 'resume', requests: Request[]): 
   };
 }
 
-/** As the super user, since an earlier run may have locked what all runs share. */
+/** Runs as the super user, since an earlier run may have restricted the ACLs of shared znodes. */
 function setupRequests(): Request[] {
   const request = (xid: number, opcode: number, fields: Field[]): Request => {
     return { xid, opcode, fields, cut: 0 };
@@ -89,7 +89,7 @@ export class ServerRun {
     this.#old = Array.from({ length: SLOT_COUNT }, () => null);
   }
 
-  /** Makes the subtree of the run and begins to count zxids behind it. */
+  /** Creates the run's subtree. Zxids are relative to the end of this setup. */
   static async begin(port: number, root: string): Promise<ServerRun> {
     const names = new Names(root, 0);
     const setup = new ServerRun(port, names);
@@ -180,7 +180,7 @@ export class ServerRun {
     });
   }
 
-  /** First on the connections that worked, then on the others: these see what those caused. */
+  /** Pings the step's connections first, then the others, so that they see the step's effects. */
   async #closingPings(step: Step): Promise<void> {
     const active = step.kind === 'batch' ? step.parts.map(({ slot }) => slot) : [step.slot];
     const others = this.#links.map((_, slot) => slot).filter((slot) => !active.includes(slot));

@@ -8,8 +8,8 @@ import { ErrorCode, opName } from '@zabra/protocol';
 export interface ReplyEntry {
   readonly kind: 'reply';
   /**
-   * Place of the request among those of its connection in this step, -1 for the closing ping, -2
-   * for none.
+   * The request's index among those of its connection in this step; -1 for the final ping, or -2 if
+   * the reply matches no request.
    */
   readonly request: number;
   readonly opcode: number;
@@ -27,7 +27,7 @@ export interface EventEntry {
   readonly body: string;
 }
 
-/** `connected` is the answer to a connect request, the others are what a socket can do. */
+/** `connected` is the response to a connect request. The other kinds are socket conditions. */
 export interface OtherEntry {
   readonly kind: 'connected' | 'closed' | 'old-closed' | 'silent' | 'unreadable';
   readonly body: string;
@@ -40,7 +40,7 @@ export type StepTranscript = readonly (readonly Entry[])[];
 
 const NAMES: readonly string[] = ['', 'closing ping', 'reply to nothing'];
 
-/** The answer to a request of a session that has just ended. */
+/** Whether the entry is an error reply to a request whose session has just ended. */
 export function isExpired(entry: Entry): boolean {
   if (entry.kind !== 'reply') return false;
   return entry.err === ErrorCode.SESSIONEXPIRED || entry.err === ErrorCode.UNKNOWNSESSION;

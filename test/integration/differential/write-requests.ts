@@ -33,14 +33,14 @@ const TEXTS = ['', 'x', 'hello', '0', 'caf\u00e9'] as const;
 const DATA_BYTES_MAX = 300;
 const MEDIUM_FRAME_BYTES = 70_000;
 const BIG_DATA_BYTES = 20_000;
-/** Long after the end of any run. */
+/** Much longer than any run. */
 const TTL_MS = 1_000_000_000;
 const TTLS_ODD: readonly number[] = [0, -1, 2 ** 40 - 1, 2 ** 40, -(2 ** 50)];
 export const VERSIONS: readonly number[] = [-1, -1, -1, -1, -1, -1, 0, 0, 1, 2, -2, 2_147_483_647];
 const FLAGS_ODD: readonly number[] = [7, -1, 99, CreateMode.CONTAINER, CreateMode.PERSISTENT];
 
 const QUOTA_CHILDREN = ['a', 'b', 'c', 'a/x', 'a/y'] as const;
-/** About what some of the limits allow. */
+/** The maximum data length, which is close to some of the byte limits below. */
 const QUOTA_TEXT_MAX = 24;
 const LIMITS: readonly string[] = [
   'count=1000,bytes=100000',
@@ -51,7 +51,7 @@ const LIMITS: readonly string[] = [
   'countHardLimit=4',
 ];
 const ODD_LIMITS: readonly string[] = ['byteHardLimit==,count=3', 'count=,bytes=9', 'nonsense'];
-/** What `MORE_THAN_HARD` breaks, whatever else is there. */
+/** Limits that `MORE_THAN_HARD` exceeds regardless of other usage. */
 const HARD_LIMITS = 'count=-1,bytes=-1=;byteHardLimit=50;countHardLimit=1000';
 const MORE_THAN_HARD = 'x'.repeat(60);
 const USAGES: readonly string[] = [
@@ -74,7 +74,7 @@ export function createOperation(prng: Prng, paths: PathPool): Operation {
   return { opcode, fields };
 }
 
-/** A small tree to begin with, and two refusals that chance alone would bring about too rarely. */
+/** Creates a small initial tree, and triggers two errors that random operations rarely produce. */
 export function firstOperations(): readonly Operation[] {
   const paths = ['$/a', '$/b', '$/c', '$/a/a', '$/a/b', '$/b/a', '$/a/a/a'];
   const guarded: readonly Field[] = [
@@ -93,8 +93,8 @@ export function firstOperations(): readonly Operation[] {
 }
 
 /**
- * Everything that a quota consists of, one after the other; now and then one within it. Then it is
- * broken by a change and by a new znode, which chance alone would bring about too rarely.
+ * Creates the znodes of a quota, and sometimes those of a nested quota. Then exceeds the quota with
+ * a setData and a create, which random operations would do too rarely.
  */
 export function quotaSetup(prng: Prng): readonly Operation[] {
   const inner = [
@@ -117,7 +117,7 @@ export function quotaSetup(prng: Prng): readonly Operation[] {
   ];
 }
 
-/** Changes one znode of a quota, or something small below one. */
+/** Modifies one of a quota's own znodes, or makes a small write in the subtree that it limits. */
 export function quotaOperation(prng: Prng): Operation {
   const draw = prng.below(20);
   const isInner = prng.chance(1, 3);
@@ -153,7 +153,7 @@ export function setAclOperation(prng: Prng, paths: PathPool): Operation {
   return { opcode: OpCode.setACL, fields };
 }
 
-/** Now and then as big as a request may be; too big for a multi, and for a neighbour. */
+/** A large setData, sometimes of maximum size, which leaves no room for other ops in a multi. */
 export function bigOperation(prng: Prng, paths: PathPool): Operation {
   const path: Field = { t: 'path', v: paths.ordinary() };
   const version: Field = { t: 'int', v: -1 };
@@ -161,7 +161,7 @@ export function bigOperation(prng: Prng, paths: PathPool): Operation {
   return { opcode: OpCode.setData, fields: [path, { t: 'fill', v: size }, version] };
 }
 
-/** Refused by a standalone server, but not without a zxid. */
+/** A standalone server rejects reconfig, but the request still consumes a zxid. */
 export function reconfigOperation(prng: Prng): Operation {
   const fields: Field[] = [
     { t: 'text', v: prng.pick([null, 'server.2=127.0.0.1:1:2;3']) },

@@ -47,7 +47,7 @@ const getData = (path: string): Call => {
 };
 const WHO_AM_I: Call = [OpCode.whoAmI, () => undefined];
 
-/** A reply as text: its code, and what it says of identities, which come in no order. */
+/** Formats a reply as its error code and any identities, ignoring their order. */
 function shown(frame: Buffer, opcode: number): string {
   const err = errorName(frame.readInt32BE(HEADER_BYTES - 4));
   const r = new JuteReader().reset(frame, HEADER_BYTES, frame.length);
@@ -59,7 +59,7 @@ function identitiesOf(r: JuteReader, opcode: number): readonly unknown[] {
   return opcode === OpCode.whoAmI ? readWhoAmIResponse(r).clientInfo : [];
 }
 
-/** One call after another on one connection; the last word is whether the server closed it. */
+/** Sends the calls in order on one connection. Appends `closed` if the server disconnects. */
 async function ask(port: number, calls: readonly Call[]): Promise<string[]> {
   const client = await RawClient.withSession(port);
   const heard: string[] = [];
@@ -75,7 +75,7 @@ async function ask(port: number, calls: readonly Call[]): Promise<string[]> {
   return heard;
 }
 
-/** What each kind of server answers, Apache's first. */
+/** Defines a test per row that compares Zabra's replies with Apache's. */
 function compareWith(lines: readonly string[], rows: readonly Row[]): void {
   const ensembles: TestEnsemble[] = [];
   before(async () => {
@@ -104,7 +104,7 @@ function compareWith(lines: readonly string[], rows: readonly Row[]): void {
 interface Row {
   readonly name: string;
   readonly calls: readonly Call[];
-  /** Codes, or `closed` for the end of the connection. */
+  /** The reply codes, or `closed` where the server closes the connection. */
   readonly expected: readonly string[];
 }
 

@@ -16,7 +16,7 @@ import { waitFor } from '../process/wait-for.ts';
 import { UNUSED, WRITTEN } from './old-history.ts';
 import { BOB, type Call, KINDS, NEW, OLD, ThreeServers } from './three-servers.ts';
 
-/** One more than 3.10.0 takes in one request. */
+/** One more than 3.10.0 accepts in one request. */
 const MANY_READS = 1001;
 
 const path = (v: string): Field => ({ t: 'path', v });

@@ -76,12 +76,12 @@ describe("our client as Apache's ensemble changes", { concurrency: 1 }, () => {
     await withFixture(
       async (fixture) => {
         const [alone, ...others] = fixture.ensemble.servers as [ServerProcess, ...ServerProcess[]];
-        // A write that others acknowledged may never have come to the one that is left.
+        // Write through the survivor, which might never receive a write that others acknowledged.
         await using writer = await fixture.connect({}, '', `127.0.0.1:${alone.clientPort}`);
         await writer.create('/kept', 'x');
         await writer.close();
         await Promise.all(others.map((server) => server.end('SIGKILL')));
-        // Until it has noticed, it would take us for a client like any other.
+        // Until the server notices the loss of quorum, it would treat us as a read-write client.
         await waitFor('read-only mode', 60_000, async () => {
           return (await askWord(alone.clientPort, 'isro')) === 'ro';
         });

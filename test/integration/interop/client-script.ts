@@ -8,7 +8,7 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 
 export interface ScriptRun {
-  /** Names of the facts, in order. */
+  /** The names of the passed checks, in order. */
   readonly facts: string[];
 }
 

@@ -17,7 +17,7 @@ import { apachePair } from '../differential/server-pair.ts';
 import { ROOT } from '../process/server-process.ts';
 
 const COUNT_DEFAULT = 20_000;
-/** Server and how many times fewer operations it gets. */
+/** Each server, with the divisor for its number of operations. */
 const PEERS: readonly (readonly [ApachePeer, number])[] = [
   ['3.9.5', 1],
   ['3.10.0', 4],
@@ -25,7 +25,7 @@ const PEERS: readonly (readonly [ApachePeer, number])[] = [
   ['3.9.5-plain', 8],
   ['3.8.0', 8],
 ];
-/** Digits of the commit id that make the seed: they fit a double exactly. */
+/** The number of commit id digits used as the seed; few enough to fit a double exactly. */
 const SEED_DIGITS = 12;
 
 describe('clients see the same from Apache ZooKeeper and Zabra', { concurrency: 1 }, () => {
@@ -40,13 +40,13 @@ describe('clients see the same from Apache ZooKeeper and Zabra', { concurrency: 
       t.diagnostic(`differential: seed ${seed}, ${operations} operations against ${peer}`);
       if (failure !== null) assert.fail(renderFailure(failure));
       assert.ok(operations >= wanted);
-      // Programs for the others leave more out.
+      // Coverage is checked only for 3.9.5, because the other programs exclude more inputs.
       if (peer === '3.9.5' && wanted >= COUNT_DEFAULT) assert.deepEqual(coverage.missing(), []);
     });
   }
 });
 
-/** Without a commit, as in an unpacked archive, it is always the same. */
+/** Defaults to a seed from the commit id, or to 1 outside git, as in an unpacked archive. */
 function seedOf(given: string | undefined): number {
   if (given !== undefined) return Number(given);
   if (!existsSync(join(ROOT, '.git'))) return 1;

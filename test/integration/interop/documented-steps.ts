@@ -36,7 +36,7 @@ export class DocumentedSteps {
     return [...this.#steps.keys()];
   }
 
-  /** What the commands print; one that fails is an error with all that they said. */
+  /** Runs a step and returns its output. If a command fails, throws with the full output. */
   async run(name: string, variables: Readonly<Record<string, string>>): Promise<string> {
     const commands = this.#steps.get(name);
     if (commands === undefined) throw new Error(`The document has no step "${name}"`);

@@ -63,7 +63,7 @@ export class ExchangedServer {
     return names.map((name) => readFileSync(join(this.#logDir, name), 'utf8')).join('\n');
   }
 
-  /** The end, when the procedure has not come to its own. */
+  /** Kills the server if the documented procedure left it running. */
   async kill(): Promise<void> {
     const file = join(this.dataDir, 'zookeeper_server.pid');
     if (!existsSync(file)) return;
@@ -74,7 +74,7 @@ export class ExchangedServer {
   }
 }
 
-/** The Apache servers are installed as jars; their script stands beside the tests. */
+/** The Apache servers are installed as jars only, so their start script is kept with the tests. */
 function apacheHome(): string {
   return join(ROOT, 'test/integration/interop/apache');
 }

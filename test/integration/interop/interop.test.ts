@@ -24,12 +24,12 @@ const NODE_CLIENT = join(CACHE, 'node-client-1.1.3');
 const SOURCES = join(ROOT, 'test/integration/interop');
 
 interface ShellResult {
-  /** Both streams: the shell says "Created" on the second. */
+  /** Both stdout and stderr, because the shell prints "Created" to stderr. */
   readonly text: string;
   readonly status: number;
 }
 
-/** Apache's own shell of Debian's package, one command. */
+/** Runs one command in Apache's shell from the Debian package. */
 async function apacheShell(port: number, ...command: string[]): Promise<ShellResult> {
   const main = 'org.apache.zookeeper.ZooKeeperMain';
   const args = ['-cp', classPathOf('apache-3.8.0'), main, '-server', `127.0.0.1:${port}`];
@@ -78,7 +78,7 @@ describe(`third-party clients against three ${KIND} servers`, { concurrency: 1 }
       assert.match(created.text, /Created \/shell/);
       const got = await apacheShell(second as number, 'get', '-s', '/shell');
       assert.match(got.text, /^world$/m);
-      // The shell's session came first.
+      // Creating the shell's session used the first zxid.
       assert.match(got.text, new RegExp(`^cZxid = 0x${(before + 2).toString(16)}$`, 'm'));
       assert.match(got.text, /^numChildren = 0$/m);
       const sequence = await apacheShell(first as number, 'create', '-s', '/shell/n-', 'x');
@@ -146,12 +146,12 @@ describe('data directories move between Apache and Zabra', { concurrency: 1 }, (
   }
 });
 
-/** A value of `srvr`, once the server gives it. */
+/** Waits until `srvr` reports this key, and returns its value. */
 async function figureOf(port: number, key: string): Promise<string> {
   return await waitFor(`"${key}" of port ${port}`, 30_000, () => askSrvr(port, key));
 }
 
-/** Some history of every kind: enough to roll the log and take snapshots. */
+/** Writes transactions of every kind, enough to roll the log and trigger snapshots. */
 async function fill(port: number, round: number): Promise<void> {
   await run('python3', [join(SOURCES, 'fill.py'), `127.0.0.1:${port}`, String(round)], {
     env: { ...process.env, PYTHONPATH: join(CACHE, 'kazoo-2.10.0') },

@@ -12,7 +12,7 @@ import { classPathOf, ROOT } from '../process/server-process.ts';
 
 const CLASSES = ['org.apache.zookeeper.ZooKeeper', 'org.apache.zookeeper.admin.ZooKeeperAdmin'];
 
-/** Constructors are called like their class. */
+/** Lists the public method names. Constructors have the name of their class. */
 function publicMethods(): Set<string> {
   const jars = classPathOf('apache-3.9.5');
   const args = ['-public', '-cp', jars, ...CLASSES];

@@ -27,7 +27,7 @@ export class Kdc {
     this.#process = child;
   }
 
-  /** What a program needs to find it. */
+  /** The environment variables that a program needs to find this KDC. */
   get environment(): Readonly<Record<string, string>> {
     return environmentOf(this.directory);
   }
@@ -36,7 +36,7 @@ export class Kdc {
     return join(this.directory, 'krb5.conf');
   }
 
-  /** With a key for each of these principals; `keytabOf` names the files. */
+  /** Starts a KDC with a keytab for each principal; `keytabOf` returns their paths. */
   static async start(principals: readonly string[]): Promise<Kdc> {
     const directory = mkdtempSync(join(tmpdir(), 'zabra-kdc-'));
     const [port = 0] = await freePorts(1);
@@ -64,7 +64,7 @@ export class Kdc {
     return keytabIn(this.directory, principal);
   }
 
-  /** Of a JAAS file, as Java's own module reads it. */
+  /** Returns a JAAS section for Java's Kerberos login module. */
   login(section: string, principal: string, more = ''): string {
     const options = `useKeyTab=true keyTab="${this.keytabOf(principal)}" storeKey=true ${more}`;
     const name = `principal="${principal}@${REALM}"`;
@@ -74,7 +74,7 @@ export class Kdc {
 `;
   }
 
-  /** For a KDC that several tests share. */
+  /** Stops the KDC when this process exits, so that several tests can share it. */
   endWithProcess(): this {
     this.#process.unref();
     process.once('exit', () => this.end());

@@ -38,7 +38,7 @@ function clickHouseConfig(ports: readonly number[]): string {
   ].join('\n');
 }
 
-/** Runs ClickHouse against the ensemble; returns what it asked for. */
+/** Runs ClickHouse against the ensemble, and returns its request counts by operation. */
 async function runClickHouse(ensemble: TestEnsemble): Promise<ReadonlyMap<string, number>> {
   const ports = await freePorts(ensemble.servers.length);
   const taps: OpcodeTap[] = [];
@@ -97,10 +97,10 @@ describe('ClickHouse against three Zabra servers', { concurrency: 1 }, () => {
 const to = (port: number): Promise<ZooKeeperClient> =>
   connect(`127.0.0.1:${port}`, { sessionTimeoutMs: 10_000 });
 
-/** What Apache's servers say of transactions that they cannot make sense of. */
+/** Matches the messages that Apache servers log for transactions that they cannot process. */
 const COMPLAINT = /Digests are not matching|digest mismatch|Failed to process|Ignoring processTxn/i;
 
-/** Every kind of transaction that the extensions leave in a log. */
+/** Writes every kind of transaction that the extensions can produce. */
 async function leaveTransactions(zk: ZooKeeperClient, base: string): Promise<void> {
   const { keeper } = zk;
   for (let round = 0; round < 3; round++) await keeper.createIfNotExists(base, 'x');
@@ -183,7 +183,7 @@ describe("Apache's servers", { concurrency: 1 }, () => {
         zk.multi([{ op: 'checkNotExists', path: '/k' }]),
         (error) => isZooKeeperError(error) && error.code === 'MARSHALLINGERROR',
       );
-      // The connection is still there, and nothing behind the refusals waits for a leader.
+      // The connection stays open, and later requests are not stuck waiting for the leader.
       await zk.create('/k', 'x');
       const { children } = await zk.keeper.getChildrenWithData('/', { kind: 'persistent' });
       assert.ok(children.some(({ name, data }) => name === 'k' && data?.length === 1));

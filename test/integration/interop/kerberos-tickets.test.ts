@@ -98,7 +98,7 @@ describe('Kerberos tickets of a member', () => {
     await waitFor('the renewal', DEADLINE_MS, () => held.length > 0);
     const strangers = ['a', 'b', 'c', 'd', 'e'].map((host) => logIn(`zkquorum/${host}@${REALM}`));
     assert.equal(await logIn(), OWN_NAME);
-    // There is also a ticket for a member that has only connected to us. It is for another key.
+    // A ticket also exists for a member that only connected to us, but the acceptor lacks its key.
     assert.match(await logIn(OWN_NAME), /no key of .* decrypts the ticket/);
     for (const failure of await Promise.all(strangers)) assert.match(failure, /KDC.*no answer/);
     assert.equal(held.length, 1, 'only one thread waits for the KDC');

@@ -63,7 +63,7 @@ describe('Kerberos', () => {
 
   function environment(): Readonly<Record<string, string>> {
     return {
-      // The other way to name the KDC, which takes a port only here.
+      // Names the KDC in system properties instead of a file. Only Zabra accepts a port there.
       JVMFLAGS:
         `-Djava.security.auth.login.config=${jaas} -Djava.security.krb5.realm=${REALM} ` +
         `-Djava.security.krb5.kdc=127.0.0.1:${kdc.port}`,
@@ -141,7 +141,7 @@ describe('Kerberos', () => {
           kdc.login(name, principal),
         );
         writeFileSync(file, sections.join('').replaceAll('\\', '\\\\'));
-        // It finds the KDC as the library does by itself.
+        // The intruder finds the KDC through the Kerberos library's default lookup.
         Object.assign(intruder.environment, kdc.environment, {
           JVMFLAGS: `-Djava.security.auth.login.config=${file}`,
         });

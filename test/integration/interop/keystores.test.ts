@@ -26,7 +26,7 @@ function run(program: string, ...args: readonly string[]): void {
   execFileSync(program, args, { cwd: directory, stdio: 'pipe' });
 }
 
-/** The same key in another file. */
+/** Converts the keystore to another file with the same key. */
 function convert(name: string, type: string, ...options: readonly string[]): void {
   const from = ['-srckeystore', 'keytool.p12', '-srcstorepass', PASSWORD];
   const to = ['-destkeystore', name, '-deststoretype', type, '-deststorepass', PASSWORD];
@@ -63,7 +63,7 @@ describe('a keystore', () => {
       ['two.p12', 'PKCS12'],
       ['two.jks', 'JKS'],
     ] as const) {
-      // An expired entry on each side, whatever the order in the file.
+      // Put the valid entry between two expired ones, so that the file's order does not matter.
       for (const [alias, start] of [
         ['a', '-400d'],
         ['b', '-1d'],

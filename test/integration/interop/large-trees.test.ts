@@ -15,7 +15,7 @@ import { waitFor } from '../process/wait-for.ts';
 const COUNT = Number(process.env['ZABRA_COPY_COUNT'] ?? 10_000);
 const PER_PARENT = 1000;
 const BATCH = 500;
-/** For a machine with other work. */
+/** A tolerance factor for a busy machine. */
 const SLACK = 2;
 
 const TELLS_MEMORY =
@@ -29,7 +29,7 @@ interface Ran {
   readonly memoryMib: number;
 }
 
-/** Ends it by SIGINT when `endsWhen` has resolved, if that is given. */
+/** Runs `zabra`. If `endsWhen` is given, sends SIGINT once it resolves. */
 async function zabra(args: readonly string[], endsWhen?: () => Promise<unknown>): Promise<Ran> {
   const startMs = performance.now();
   const program = new Program(process.execPath, ['--import', TELLS_MEMORY, ZABRA, ...args]);

@@ -23,7 +23,7 @@ import {
   RELOAD4J_JARS,
 } from './logging/fixtures.ts';
 
-/** One life of a server. */
+/** One run of a server, from start to exit. */
 interface Run {
   readonly startMs: number;
   readonly events: readonly (LogEvent & { readonly ms: number })[];
@@ -32,7 +32,7 @@ interface Run {
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 const AUDIT = 'Slf4jAuditLogger';
-/** Our sources that are also classes of Apache ZooKeeper, except that of the audit log. */
+/** Our logger names that are also Apache ZooKeeper classes, except the audit logger. */
 const SOURCES = `AuthenticationHelper Commands ContainerManager DataTree Environment
   EnsembleAuthenticationProvider FastLeaderElection FileTxnLog FileTxnSnapLog JettyAdminServer
   Leader Learner LearnerHandler NIOServerCnxn NIOServerCnxnFactory ObserverMaster
@@ -41,7 +41,7 @@ const SOURCES = `AuthenticationHelper Commands ContainerManager DataTree Environ
   X509Util ZKDatabase ZooKeeperServer`.split(/\s+/);
 const LEVELS = ['debug', 'info', 'info', 'warn', 'error'] as const;
 
-/** They cross the end of summer time, the new year, and the start of summer time. */
+/** Start dates for runs that cross the end of DST, the new year, and the start of DST. */
 const FIRST_DAYS = ['2031-10-23', '2031-12-19', '2032-03-25'];
 /** Days of downtime before each run. */
 const PAUSES = [0, 0, 2, 9];

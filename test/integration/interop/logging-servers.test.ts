@@ -29,7 +29,7 @@ type Kind = 'zabra' | 'apache-3.9.5';
 type AuditLines = Record<string, string[]>;
 
 const AUDIT_LINE = /(?:session|user)=\S+\t.*result=\w+/;
-/** Their lines fill a file of 2 KB several times. */
+/** Enough creates for their audit lines to fill a 2 KB file several times. */
 const CREATE_COUNT = 50;
 /** The files that must have audit lines, so that two silent servers do not pass. */
 const EXPECTED_FILES: Readonly<Record<string, readonly string[]>> = {
@@ -52,7 +52,7 @@ for (const name of configurationsIn('deployed')) {
     const file = join(FIXTURES, name);
     const zone = zoneWithoutRollover();
     const runs = [auditLines('apache-3.9.5', file, zone), auditLines('zabra', file, zone)];
-    // Both servers are gone before a failure ends the test.
+    // Wait for both servers to exit before a failure ends the test.
     await Promise.allSettled(runs);
     const [expected = {}, actual] = await Promise.all(runs);
     for (const log of EXPECTED_FILES[name.replace('deployed/', '')] ?? assert.fail(name)) {

@@ -17,7 +17,7 @@ const PROGRAMS = {
   helm: join(CACHE, 'helm-v3.22.0/helm'),
 } as const;
 
-/** Without a cluster helm takes an old Kubernetes for granted, which the chart refuses. */
+/** Without a cluster, helm assumes an old Kubernetes version, which the chart rejects. */
 const KUBE = ['--kube-version', '1.30.0'];
 
 function template(set: string, flag = '--set'): string {

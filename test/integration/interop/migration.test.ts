@@ -20,9 +20,9 @@ import { ExchangedServer } from './exchanged-server.ts';
 import { assertSameContents } from './member-contents.ts';
 import { CACHE } from './with-ensemble.ts';
 
-/** Each step of an exchange has a limit of its own. */
+/** The overall timeout. Each step of replacing a server also has its own. */
 const DRILL_MS_MAX = 400_000;
-/** Writes that every register must get between two exchanges. */
+/** The number of writes that every register must get between two server replacements. */
 const WRITES_BETWEEN = 20;
 
 const TO_ZABRA = ['check', 'stop-apache', 'check-stopped', 'start-zabra', 'wait', 'look'];
@@ -37,7 +37,7 @@ class Drill {
     this.load = load;
   }
 
-  /** Followers first, the leader last; under load before, between and after. */
+  /** Replaces the followers, then the leader. Writes must progress before and after each one. */
   async exchangeAll(steps: readonly string[], isNew: (version: string) => boolean): Promise<void> {
     for (let count = 0; count < this.servers.length; count++) {
       await this.load.progress(WRITES_BETWEEN);
@@ -63,9 +63,9 @@ class Drill {
 }
 
 /**
- * In the answers of all servers: none of ours may have a tree that is not the proposer's. Apache's
- * own count some for every snapshot that they get from an Apache leader, in ensembles of Apache's
- * servers alone, too; what they hold is compared at the end.
+ * Asserts that no Zabra server reports a digest mismatch. Apache servers are exempt, because they
+ * count mismatches for every snapshot from an Apache leader, even in an Apache-only ensemble. Their
+ * data is compared at the end.
  */
 function assertDigests(said: string, serverCount: number): void {
   const answers = [...said.matchAll(/^Zookeeper version: (.*)[^]*?_mismatches_count\t(\d+)$/gm)];

@@ -8,7 +8,7 @@ import type { ServerKind } from '../process/server-process.ts';
 import { MixedEnsemble } from './mixed-ensemble.ts';
 
 const SEVERAL = '-Dzookeeper.multiAddress.enabled=true';
-/** The switch is a property of the system, for either kind in its own way. */
+/** The feature needs a system property, which Zabra and Apache read from different variables. */
 const ENVIRONMENT = { JVMFLAGS: SEVERAL, JAVA_TOOL_OPTIONS: SEVERAL };
 
 const ENSEMBLES: readonly (readonly ServerKind[])[] = [

@@ -20,14 +20,14 @@ import { assertSameContents } from './member-contents.ts';
 export type SyncKind = 'DIFF' | 'TRUNC' | 'SNAP';
 
 const SESSION_TIMEOUT_MS = 10_000;
-/** The longest that servers grant. */
+/** The longest session timeout that the servers grant. */
 const LASTING_SESSION_TIMEOUT_MS = 40_000;
 const DEADLINE_MS = 60_000;
 const CHILDREN = 10;
-/** Modes; the others are no answer, and read-only. */
+/** The modes that accept writes. A server may also be read-only or not respond. */
 const TAKES_WRITES = /^(?:leader|follower|observer)$/;
 
-/** What each kind of server writes into its log when its leader has brought it in step. */
+/** The message that each implementation logs when it has synchronized with its leader. */
 const SAYS: Readonly<Record<'zabra' | 'apache', Readonly<Record<SyncKind, RegExp>>>> = {
   zabra: {
     DIFF: /Up to date in epoch \d+ by DIFF/,
@@ -52,8 +52,8 @@ export class MixedEnsemble {
   }
 
   /**
-   * Runs the drill with a started ensemble that `leader` leads, the largest of the sids that vote.
-   * Ends all processes, and prints their logs if something fails.
+   * Starts an ensemble and runs `drill` on it. `leader` must be the highest voting sid. Stops all
+   * processes afterwards, and prints their logs on failure.
    */
   static async run(
     options: EnsembleOptions & { readonly leader: number },
@@ -81,8 +81,8 @@ export class MixedEnsemble {
   }
 
   /**
-   * Among equal histories the largest sid wins, if it is there in time. So it and one other, who
-   * are a quorum of every ensemble here, elect before anybody else is there.
+   * With equal histories, the highest sid wins if it starts in time. So start the intended leader
+   * and one other voter first, which are a quorum in all of these ensembles.
    */
   async #start({ leader, observers = [] }: EnsembleOptions & { leader: number }): Promise<void> {
     await this.start(leader, observers.includes(1) ? 2 : 1);
@@ -91,12 +91,12 @@ export class MixedEnsemble {
     await this.assertLeader(leader);
   }
 
-  /** Asserts who leads. */
+  /** Asserts that server `sid` is the leader. */
   async assertLeader(sid: number): Promise<void> {
     assert.equal((await this.leader()).clientPort, this.server(sid).clientPort);
   }
 
-  /** Through every member that runs: each kind of write, and a session that ends. */
+  /** Performs each kind of write, and closes a session, through every running member. */
   async writeThroughAll(): Promise<void> {
     for (const server of this.servers) if (server.running) await this.writeThrough(server);
   }
@@ -119,7 +119,7 @@ export class MixedEnsemble {
     });
   }
 
-  /** That many writes to one znode. */
+  /** Writes to one znode `count` times. */
   async writeOften(server: ServerProcess, count: number): Promise<void> {
     const path = `/often-${++this.#round}`;
     await withClient(server, async (zk) => {
@@ -130,13 +130,13 @@ export class MixedEnsemble {
   }
 
   /**
-   * The leader logs writes that nobody else ever receives; then all voters are killed. Others stand
-   * still meanwhile, and what waits for them in their sockets dies with them.
+   * Makes the leader log writes that no other member receives, then kills all members. The others
+   * are frozen meanwhile, so the proposals in their socket buffers are lost.
    */
   async leaveTailAtLeader(): Promise<ServerProcess> {
     const leader = await this.leader();
     const others = this.servers.filter((server) => server !== leader);
-    // Its end would be the first transaction of the new epoch, and no test has asked for that yet.
+    // The session must not expire, which would add an unwanted first transaction to the new epoch.
     const zk = await connect(`127.0.0.1:${leader.clientPort}`, {
       sessionTimeoutMs: LASTING_SESSION_TIMEOUT_MS,
     });
@@ -153,14 +153,14 @@ export class MixedEnsemble {
     return leader;
   }
 
-  /** Starts servers and waits until all of them serve; no client has written anything then. */
+  /** Starts servers and waits until all of them serve, without any client write. */
   async start(...sids: readonly number[]): Promise<void> {
     const servers = sids.map((sid) => this.server(sid));
     for (const server of servers) server.start();
     await Promise.all(servers.map((server) => server.waitUntilServing(DEADLINE_MS)));
   }
 
-  /** Starts one server and asserts how its leader brought it in step. */
+  /** Starts one server and asserts how its leader synchronized it. */
   async rejoin(server: ServerProcess, wanted: SyncKind): Promise<void> {
     const before = server.log().length;
     server.start();
@@ -174,12 +174,12 @@ export class MixedEnsemble {
     assert.deepEqual(kinds, [wanted], `${server.kind} on ${server.clientPort}`);
   }
 
-  /** A dead server loses its disk and keeps its sid. */
+  /** Deletes a stopped server's data, but keeps its sid. */
   wipe(server: ServerProcess): void {
     rmSync(join(dataOf(server), 'version-2'), { recursive: true });
   }
 
-  /** All members have processed and logged the same: Apache's followers may do so in this order. */
+  /** Waits until all members have logged and applied a write. Apache followers may apply first. */
   async #waitUntilLevel(zk: ZooKeeperClient): Promise<void> {
     const last = `/level-${++this.#round}`;
     await zk.create(last);
@@ -193,7 +193,7 @@ export class MixedEnsemble {
     });
   }
 
-  /** The same znodes on all members, and the same digests on those of our kind. */
+  /** Asserts that all members have the same znodes, and all Zabra members the same digests. */
   async assertEqual(): Promise<void> {
     const ports = this.servers.map(({ clientPort }) => clientPort);
     const count = await assertSameContents(ports);
@@ -207,7 +207,7 @@ export class MixedEnsemble {
     });
   }
 
-  /** No trace is left of what was never committed. */
+  /** Asserts that no member has the uncommitted writes. */
   async assertNoTail(): Promise<void> {
     for (const server of this.servers) {
       await withClient(server, async (zk) => {
@@ -222,7 +222,7 @@ export class MixedEnsemble {
   }
 }
 
-/** The server may be on its way to another leader. */
+/** Connects once the server accepts writes, since it may be switching to a new leader. */
 async function withClient(
   server: ServerProcess,
   use: (zk: ZooKeeperClient) => Promise<void>,

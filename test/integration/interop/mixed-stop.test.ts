@@ -14,11 +14,11 @@ import { waitFor } from '../process/wait-for.ts';
 import { MixedEnsemble } from './mixed-ensemble.ts';
 
 const DEADLINE_MS = 60_000;
-/** 128 and the signal's number. */
+/** 128 plus the signal number. */
 const SIGTERM_EXIT = 143;
-/** Steps of the end have limits of their own, 3.5 s in all; the machine may be busy. */
+/** The timeouts of the shutdown steps total 3.5 s. The rest allows for a busy machine. */
 const END_MS_MAX = 8000;
-/** Of each client at any time: few enough for a slow disk to take them while the leader drains. */
+/** Writes in flight per client; few enough for a slow disk to log while the leader drains. */
 const WRITES_UNDER_WAY = 50;
 
 const PAIRINGS: readonly (EnsembleOptions & { name: string; leader: number })[] = [
@@ -65,7 +65,7 @@ describe('SIGTERM to a Zabra leader', { concurrency: 1 }, () => {
   }
 });
 
-/** Many writes at once through one server, as long as its connection lasts. */
+/** Sends concurrent writes through one server until the connection is lost. */
 class Burst {
   readonly #zk: ZooKeeperClient;
   readonly #root: string;
@@ -87,12 +87,12 @@ class Burst {
     return burst;
   }
 
-  /** Some are acknowledged, and others are still on their way. */
+  /** Waits until some writes are acknowledged, while others are still in flight. */
   async progress(): Promise<void> {
     await waitFor('writes', DEADLINE_MS, () => this.#acknowledged.length >= 5, 1);
   }
 
-  /** The paths that were acknowledged. */
+  /** Stops writing, and returns the acknowledged paths. */
   async end(): Promise<readonly string[]> {
     this.#isOver = true;
     await Promise.all(this.#lanes);
@@ -100,7 +100,7 @@ class Burst {
     return this.#acknowledged;
   }
 
-  /** One after another, until one fails. */
+  /** Writes sequentially until a write fails. */
   async #write(lane: number): Promise<void> {
     for (let n = 0; !this.#isOver; n++) {
       const path = `${this.#root}/n-${lane}-${n}`;

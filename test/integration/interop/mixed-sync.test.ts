@@ -11,13 +11,13 @@ import { sampled } from '../process/sampled.ts';
 import type { ServerKind } from '../process/server-process.ts';
 import { MixedEnsemble, type SyncKind } from './mixed-ensemble.ts';
 
-/** The third server leads first and leaves a tail; the second leads then. */
+/** Server 3 leads first and logs an uncommitted tail; then server 2 takes over. */
 interface TailCase {
   readonly name: string;
   readonly kinds: readonly ServerKind[];
-  /** How the third comes back before anything was written in the new epoch. */
+  /** How server 3 is synchronized if it rejoins before any write in the new epoch. */
   readonly early: SyncKind;
-  /** How it comes back after that: Apache truncates within the last epoch only. */
+  /** How it is synchronized after such a write. Apache truncates only within the last epoch. */
   readonly late: SyncKind;
 }
 
@@ -42,17 +42,17 @@ const TAILS: readonly TailCase[] = [
   },
 ];
 
-/** More than a ring of committed transactions holds, in Apache and here. */
+/** More transactions than the in-memory committed log holds, in both Apache and Zabra. */
 const MORE_THAN_THE_RING = 700;
 const MUCH_MORE_THAN_THE_RING = 6000;
-/** What a leader writes into its log when it reads its log files for a learner. */
+/** The message that a leader logs when it synchronizes a learner from its log files. */
 const FROM_LOG = {
   zabra: /Synchronising 1 at 0x\w+: DIFF from the log files/,
   'apache-3.10.0': /Use txnlog and committedLog for peer sid: 1/,
 };
 /** No synchronization from log files. */
 const RING_ONLY = ['snapshotSizeFactor=-1'];
-/** From log files of any size, of which there are several. */
+/** Synchronization from log files regardless of size, with the log split into several files. */
 const LOG_FILES = ['snapshotSizeFactor=0', 'txnLogSizeLimitInKb=64', 'preAllocSize=16'];
 
 describe('a member with a tail that was never committed', { concurrency: 1 }, () => {

@@ -56,7 +56,7 @@ const PAIRINGS: readonly Pairing[] = [
   },
 ];
 
-/** One member after another is killed under a writer and comes back, the leader last. */
+/** Kills and restarts each member in turn, the leader last, while a client writes. */
 async function killEachUnderLoad(ensemble: MixedEnsemble): Promise<void> {
   const zk = await connect(ensemble.connectString, { sessionTimeoutMs: 20_000 });
   const session = zk.sessionId;
@@ -92,7 +92,7 @@ async function progress({ acknowledged }: Writer): Promise<void> {
   await waitFor('writes to be acknowledged', 60_000, () => acknowledged.length >= wanted);
 }
 
-/** A member that lost its disk is given everything, and counts again. */
+/** Checks that a member with a wiped disk receives all data and rejoins the ensemble. */
 async function joinEmpty(ensemble: MixedEnsemble, server: ServerProcess): Promise<void> {
   await server.end('SIGKILL');
   ensemble.wipe(server);

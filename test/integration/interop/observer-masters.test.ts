@@ -18,7 +18,7 @@ import { MixedEnsemble } from './mixed-ensemble.ts';
 
 const DEADLINE_MS = 60_000;
 const LEADER = 3;
-/** The timeout of a session that idles for twice that. */
+/** The timeout of the idle session, which stays idle for twice as long. */
 const IDLE_MS = 16_000;
 
 interface MasterCase {
@@ -50,7 +50,7 @@ const CASES: readonly MasterCase[] = [
   },
 ];
 
-/** The leader is of the other kind than the masters, which pass on to it what they hear. */
+/** The masters relay session activity to a leader of the other implementation. */
 const IDLE_CASES: readonly MasterCase[] = [
   {
     name: 'of both kinds, at followers of ours, which Apache leads',
@@ -64,7 +64,7 @@ const IDLE_CASES: readonly MasterCase[] = [
   },
 ];
 
-/** The sid of the follower that an observer has found, once it serves its clients. */
+/** Waits until the observer serves with a master other than `notSid`, and returns that sid. */
 async function masterOf(observer: ServerProcess, notSid: number): Promise<number> {
   return await waitFor('a master', DEADLINE_MS, async () => {
     if ((await observer.mode()) !== 'observer') return null;
@@ -73,7 +73,7 @@ async function masterOf(observer: ServerProcess, notSid: number): Promise<number
   });
 }
 
-/** A session with an ephemeral that its observer's end moves to the master, and back again. */
+/** Moves a session with an ephemeral between an observer and its master by killing each in turn. */
 async function moveSession(ensemble: MixedEnsemble, observer: ServerProcess): Promise<void> {
   const master = ensemble.server(await masterOf(observer, LEADER));
   const ports = [observer, master].map(({ clientPort }) => `127.0.0.1:${clientPort}`);
@@ -110,8 +110,8 @@ async function assertMasters(ensemble: MixedEnsemble, observers: readonly number
 }
 
 /**
- * What an idle session of an observer lives by travels over two connections. Its timeout leaves
- * room for a machine that stands still for some seconds on the way.
+ * Checks that an idle session on an observer stays alive, although its touches take two hops to
+ * reach the leader. The timeout allows for the machine stalling for a few seconds.
  */
 async function idleThrough(observer: ServerProcess): Promise<void> {
   const zk = await connect(`127.0.0.1:${observer.clientPort}`, { sessionTimeoutMs: IDLE_MS });
@@ -141,7 +141,7 @@ async function runCase(
   });
 }
 
-// Idle sessions take long and do nothing: they idle beside the drills.
+// The idle session tests mostly wait, so they run concurrently with the other tests.
 describe('observers connected to followers', { concurrency: 2 }, () => {
   let ports: number[] = [];
   before(async () => {

@@ -12,11 +12,11 @@ import { dirname, join } from 'node:path';
 import { adler32, JuteWriter, OPEN_ACL_UNSAFE, OpCode, writeAclVector } from '@zabra/protocol';
 import type { ServerProcess } from '../process/server-process.ts';
 
-/** For `zoo.cfg`: Apache's servers want a snapshot as well, unless they are told otherwise. */
+/** A `zoo.cfg` line that lets Apache servers start from a log without a snapshot. */
 export const NO_SNAPSHOT = 'snapshot.trust.empty=true';
 /** A container that never had a child. */
 export const UNUSED = '/unused';
-/** Its version is the last one before -1. */
+/** A znode whose next version would be -1. */
 export const WRITTEN = '/written';
 
 const LOG_MAGIC = 0x5a4b4c47;

@@ -10,7 +10,7 @@ const FRAME_BYTES_MAX = 0xffffff;
 
 export class OpcodeTap {
   readonly port: number;
-  /** How often each was asked for, by name; `multi.create` is a create inside a multi. */
+  /** Request counts by operation name; `multi.create` is a create inside a multi. */
   readonly counts = new Map<string, number>();
   readonly #target: number;
   readonly #server: Server;
@@ -41,7 +41,7 @@ export class OpcodeTap {
     let isFirst = true;
     const frames = new FrameReader(FRAME_BYTES_MAX, {
       onFrame: (buffer, start, end) => {
-        // The first is a ConnectRequest.
+        // The first frame is a ConnectRequest.
         if (!isFirst) this.#count(new JuteReader().reset(buffer, start, end));
         isFirst = false;
         return true;

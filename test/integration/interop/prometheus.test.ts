@@ -19,7 +19,7 @@ import { waitFor } from '../process/wait-for.ts';
 const DEADLINE_MS = 30_000;
 const FILES = ['deploy/grafana/dashboard.json', 'deploy/grafana/rules.yml'];
 
-/** As lines of PromQL. */
+/** Returns the PromQL queries of the public dashboards. */
 function publicExpressions(): string[] {
   const text = readFileSync(join(ROOT, 'test/golden/dashboards/public.txt'), 'utf8');
   const lines = text.split('\n').filter((line) => line !== '' && !line.startsWith('#'));
@@ -29,7 +29,7 @@ function publicExpressions(): string[] {
   });
 }
 
-/** What an alert compares gives data whether it fires or not. */
+/** Rewrites an alert expression so that it returns data whether or not the alert fires. */
 function asked(expression: string): string {
   return expression
     .replaceAll('$job', 'zookeeper')
@@ -78,7 +78,7 @@ rule_files: ['${join(ROOT, 'deploy/grafana/rules.yml')}']
   }
 }
 
-/** Something for each of the metrics that are made by requests. */
+/** Sends requests that update every request-driven metric. */
 async function load(client: ZooKeeperClient, round: number): Promise<void> {
   const path = await client.create('/app-', 'x', { sequential: true });
   await client.getData(path, { watch: () => {} });
@@ -119,7 +119,7 @@ it('each expression returns data for three members', async () => {
 it('the certificate alerts fire 30 and 3 days ahead, and never without TLS', (test) => {
   const directory = mkdtempSync(join(tmpdir(), 'zabra-rules-'));
   test.after(() => rmSync(directory, { recursive: true }));
-  // In a test of rules, the time begins at 0.
+  // In rule unit tests, time starts at 0.
   const series = [0, 2, 29, 31].map((days) => ({
     series: `zabra_certificate_expiry_timestamp_seconds{job="zookeeper",instance="${days}"}`,
     values: `${days * 86_400}`,

@@ -58,19 +58,19 @@ function factsOf(kind: string): Facts {
   return facts;
 }
 
-/** As our tables spell the names of Java's enumerations. */
+/** Converts a Java enum name to the UPPER_SNAKE_CASE of our tables. */
 function spelled(name: string): string {
   return name.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();
 }
 
 interface Difference {
-  /** Names of theirs that we have no use for. */
+  /** Apache's names that our tables omit. */
   readonly theirs?: readonly string[];
-  /** Names of ours that their server and Java client do not have. */
+  /** Our names that Apache's server and Java client do not have. */
   readonly ours?: readonly string[];
 }
 
-/** Both have the same names but for those that are listed, and the same value for each. */
+/** Asserts that both tables have the same names and values, apart from the listed exceptions. */
 function compare(
   ours: ReadonlyMap<string, string>,
   theirs: Facts,
@@ -120,18 +120,18 @@ describe('Apache ZooKeeper 3.9.5 has', () => {
   it('the records of the table, field by field', () => {
     const ours = new Map<string, string>(Object.entries(RECORD_TABLE));
     const records = [...factsOf('record')].filter(([name]) => {
-      // Those of logs and snapshots are in storage-and-config.md 3, but for one that clients cause.
+      // Skip log and snapshot records (storage-and-config.md 3), except one that clients cause.
       return name === 'CreateSessionTxn' || !/Txn|Persisted$/.test(name);
     });
     compare(ours, new Map(records), {
-      // Of operations that were given up before any release had them.
+      // Records of operations that were abandoned before any release.
       theirs: [
         'GetMaxChildrenRequest',
         'GetMaxChildrenResponse',
         'SetMaxChildrenRequest',
         'SetSASLRequest',
       ],
-      // Not generated in Apache, or ClickHouse Keeper's.
+      // Records that Apache does not generate, and ClickHouse Keeper's extensions.
       ours: [
         'DeleteContainerRequest',
         'FilteredListRequest',

@@ -51,7 +51,7 @@ describe('security between Zabra and Apache servers', { concurrency: 1 }, () => 
     }
   }
 
-  // Apache's voters before 3.9.4 did not authenticate to observers and lost those of small sids.
+  // Before 3.9.4, Apache voters did not authenticate to observers, and lost those with low sids.
   for (const kinds of [
     ['zabra', OLD, OLD],
     [NEW, 'zabra', 'zabra'],

@@ -18,13 +18,13 @@ import { waitFor } from '../process/wait-for.ts';
 
 const JARS = join(CACHE, 'curator-5.9.0/lib/*');
 const DEADLINE_MS = 60_000;
-/** So long a call that must wait is watched. */
+/** How long a call must stay pending to count as blocked. */
 const BLOCKED_MS = 300;
 
 interface Meeting {
   readonly zk: z.ZooKeeperClient;
   readonly path: string;
-  /** Those of the row. */
+  /** The options from the table row. */
   readonly options: object;
   readonly ask: (verb: string, text?: string) => Promise<string>;
 }
@@ -65,7 +65,7 @@ function excludes(way: Way, meanwhile: Check = async () => {}): Check {
   };
 }
 
-/** Of the other's read lock. */
+/** Checks that the other library's read lock admits our readers and excludes our writers. */
 const shares: Check = async (meeting) => {
   const { zk, path, options, ask } = meeting;
   await z.withReadLock(zk, path, () => ask('enter'), options);

@@ -31,18 +31,18 @@ import { ROOT } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 import { CACHE } from './with-ensemble.ts';
 
-/** Of each recipe with each of the others. */
+/** How long each recipe runs against each of the other libraries. */
 const SECONDS = Number(process.env['ZABRA_RECIPE_SECONDS'] ?? 5);
 const SESSION_MS = 4000;
 const GOES_ON_MS_MAX = 30_000;
 const LEASES = 2;
 const JARS = join(CACHE, 'curator-5.9.0/lib/*');
-/** Who stood still for so long may not have heard of its loss. */
+/** A holder that stalled for this long may not know yet that it has lost the lock. */
 const STILL_MS = 500;
 
 type Recipe = 'lock' | 'election' | 'semaphore' | 'queue';
 
-/** What is protected: it takes nothing of an earlier holder after something of a later one. */
+/** The protected resource. It rejects fencing tokens lower than the highest that it has seen. */
 class Resource {
   readonly holders = new Map<string, bigint>();
   readonly entries = new Map<string, number>();
@@ -55,7 +55,7 @@ class Resource {
     this.#limit = limit;
   }
 
-  /** `ok`, or `stale` for somebody who has lost it. */
+  /** Returns `stale` if the sender has lost the lock, otherwise `ok`. */
   on(who: string, line: string): 'ok' | 'stale' {
     const [word, text = ''] = line.split(' ');
     if (word === 'took') this.taken.push(text);
@@ -106,7 +106,7 @@ class Other {
   }
 }
 
-/** Ours holds as the others do, and must know before anybody else has it. */
+/** Our holder acts like the others, and must learn of a lost lock before another acquires it. */
 function workOf(resource: Resource, name: string, hasTokens: boolean): LockWork<void> {
   return async (signal, token) => {
     const shown = hasTokens ? token : 0n;
@@ -156,7 +156,7 @@ async function useOurs(
   }
 }
 
-/** Numbers of what was put for sure, and of what may have been. */
+/** Enqueues numbered items. Returns the acknowledged ones and those with an unknown outcome. */
 async function putAll(zk: ZooKeeperClient, znodes: Znodes, signal: AbortSignal) {
   const [sure, unsure]: [string[], string[]] = [[], []];
   for (let number = 0; !signal.aborted; number++) {
@@ -233,7 +233,7 @@ describe('recipes together with those of other libraries', { concurrency: 1 }, (
                 return (resource.entries.get(name) ?? 0) <= (entriesBefore.get(name) ?? 0);
               });
             };
-            // On a busy machine a client of Java's finds the next server late.
+            // On a busy machine, a Java client is slow to reconnect to another server.
             await waitFor('everybody to go on', GOES_ON_MS_MAX, () => stuck().length === 0).catch(
               (error: Error) => {
                 const complaint = others.map((other) => other.complaint).join('\n');
@@ -261,7 +261,7 @@ async function leftIn(zk: ZooKeeperClient): Promise<string[]> {
   return all.map(({ data }) => Buffer.from(data ?? []).toString());
 }
 
-/** Nothing comes twice, and nothing is lost but what somebody took as its connection broke. */
+/** Checks that no item is duplicated, or lost unless its consumer disconnected while taking it. */
 function checkQueue(
   taken: readonly string[],
   { sure, unsure }: { readonly sure: readonly string[]; readonly unsure: readonly string[] },
@@ -270,7 +270,7 @@ function checkQueue(
   assert.equal(new Set(taken).size, taken.length, 'something was taken twice');
   const known = new Set([...taken, ...left]);
   const lost = sure.filter((number) => !known.has(number));
-  // Each of four takers may have lost one at each of three breaks.
+  // Each of the four consumers may lose one item at each of the three disconnections.
   assert.ok(lost.length <= 12, `${lost.length} of ${sure.length} are lost: ${lost.join()}`);
   for (const number of known) assert.ok(sure.includes(number) || unsure.includes(number), number);
 }

@@ -13,12 +13,12 @@ import { CACHE } from './with-ensemble.ts';
 
 const SCRIPT_TIMEOUT_MS = 120_000;
 
-/** Where Apache answers -5, because it trips, and we say what is wrong. */
+/** Cases in which Apache returns -5 because of an internal error, and Zabra a specific error. */
 const DIFFERENT: Readonly<Record<string, readonly [apache: string, zabra: string]>> = {
   'a port that is none': ['MarshallingError -5', 'BadArgumentsError -8'],
 };
 
-/** What two servers of that kind answer, with names for the ports that no two runs share. */
+/** Returns the replies of a two-server ensemble, with run-specific ports replaced by names. */
 async function answersOf(kind: ServerKind): Promise<string[]> {
   let answers: string[] = [];
   await ChangingEnsemble.run([kind, kind], async (ensemble) => {

@@ -14,10 +14,10 @@ import { classPathOf, type ServerKind, SHORT_LIVED_JVM } from '../process/server
 const SHELL_TIMEOUT_MS = 90_000;
 const PORTS = ['client', 'quorum', 'election', 'otherClient'] as const;
 const NOISE = /^(?:SLF4J|JLine|WATCHER|WatchedEvent|Connecting|Welcome)/;
-/** Its id stands behind the others in a hash table of Java's, too, whatever its size. */
+/** Its id comes after the others in a Java hash table too, whatever the table's size. */
 const ABSENT = 'server.7=127.0.0.1:1:2:participant;127.0.0.1:3';
 
-/** What Apache's shell prints for these lines, on one channel and then on the other. */
+/** Runs these lines in Apache's shell, and returns its stdout followed by its stderr. */
 async function shell(server: string, lines: readonly string[]): Promise<string> {
   const main = 'org.apache.zookeeper.ZooKeeperMain';
   const args = ['-Xmx128m', '-cp', classPathOf('apache-3.9.5'), main, '-server', server];
@@ -36,7 +36,7 @@ async function shell(server: string, lines: readonly string[]): Promise<string> 
   return `${stdout}\n${stderr}`;
 }
 
-/** Without what no two runs have in common. */
+/** Normalizes the parts of the output that vary between runs. */
 function normal(ensemble: ChangingEnsemble, printed: string): string[] {
   let text = printed.replaceAll(/version=[0-9a-f]+/g, 'version=V');
   text = text.replaceAll(/^[0-9a-f]+ (?=127)/gm, 'V ');

@@ -51,7 +51,7 @@ describe('a survivor of three Apache servers', () => {
         const names = await withClient(clientPort, (path) => `${path}-${round}`);
         const made = Array.from({ length: round + 1 }, (_, index) => `by-${index}`);
         assert.deepEqual(names, [...made, 'by-three', 'zookeeper']);
-        // One in the new epoch, none in the old one.
+        // The last zxid must be in the new epoch, not the old one.
         assert.match((await askSrvr(clientPort, 'Zxid')) ?? '', /^0x401[0-9a-f]{8}$/);
         await server.end('SIGKILL');
       }

@@ -31,11 +31,11 @@ async function countOn(server: ServerProcess): Promise<number> {
   return children.length - 1;
 }
 
-/** Leaves all stopped. Server 1 has had three batches in two epochs, and has lost the second. */
+/** Writes three batches in two epochs, stops all servers, and deletes batch 2 from server 1. */
 async function loseEndOfEpoch(ensemble: TestEnsemble): Promise<void> {
   const [victim, ...others] = ensemble.servers as [ServerProcess, ...ServerProcess[]];
   const stopAll = () => Promise.all(ensemble.servers.map((server) => server.end('SIGKILL')));
-  // It must not lead, so that its restart begins a new log file and no new epoch.
+  // The victim must not lead, so that its restart starts a new log file but not a new epoch.
   for (const server of others) server.start();
   await ensemble.leader(DEADLINE_MS);
   victim.start();
@@ -55,7 +55,7 @@ async function loseEndOfEpoch(ensemble: TestEnsemble): Promise<void> {
     (await Promise.all(others.map(countOn))).every((count) => count === 3 * BATCH),
   );
   await stopAll();
-  // Apache takes a snapshot at each start; only the first is left, so that the log is needed.
+  // Apache takes a snapshot at each start. Keep only the first, so that recovery needs the log.
   const snapshots = namesOf('snapshot.').filter((name) => name !== 'snapshot.0');
   for (const name of [lost, ...snapshots]) rmSync(join(dataOf(victim), name));
 }

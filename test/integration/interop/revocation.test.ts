@@ -100,7 +100,7 @@ describe('a revoked certificate', () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  /** Who is to be refused is given less time: a client tries again and again. */
+  /** Uses a shorter timeout when a refusal is expected, because the client keeps retrying. */
   async function isAdmitted(port: number, name: string): Promise<boolean> {
     const own = readFileSync(at(`${name}.pem`));
     const tls = { key: own, cert: own, ca: readFileSync(at('ca.pem')) };

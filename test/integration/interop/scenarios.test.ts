@@ -21,7 +21,7 @@ const WRITES_PER_SECOND = 200;
 const MORE_THAN_THE_RING = 700;
 const APACHE = 'apache-3.9.5';
 
-/** A client that writes through one server while `use` runs; nothing it was told is lost. */
+/** Writes through one server while `use` runs, and checks that no acknowledged write is lost. */
 async function underLoad(server: ServerProcess, use: () => Promise<void>): Promise<void> {
   await using zk = await connect(`127.0.0.1:${server.clientPort}`, {
     sessionTimeoutMs: SESSION_TIMEOUT_MS,
@@ -35,7 +35,7 @@ async function underLoad(server: ServerProcess, use: () => Promise<void>): Promi
   await writer.stop();
   const gapMs = longestGapMs(writer.acknowledgedMs, writer.startedMs);
   assert.ok(gapMs < 5000, `no write was acknowledged for ${gapMs} ms`);
-  // The members may just have no leader.
+  // Retry, because the ensemble may have no leader at this moment.
   const { children } = await waitFor('the list of writes', 10_000, () => zk.getChildren(root));
   const present = new Set(children);
   assert.deepEqual(
@@ -179,7 +179,7 @@ describe('scenarios with Apache, where the leader changes', { concurrency: 1 }, 
       });
       assert.ok((await reader.getChildren('/')).children.length > 1);
       await ensemble.start(2, 3);
-      // Until it has found them it serves its readers on.
+      // The server stays read-only until it has found the other members.
       await waitFor('a follower', 60_000, async () => (await first.mode()) === 'follower');
       await reader.close();
       await ensemble.writeThroughAll();
@@ -198,8 +198,8 @@ describe('scenarios with Apache, where the leader changes', { concurrency: 1 }, 
       const tookMs = runningMs() - startMs;
       assert.ok(tookMs < 15_000, `${tookMs} ms`);
       ensemble.server(1).freeze(false);
-      // At first it still takes itself for a follower of the dead leader: what tells the two apart
-      // is a write of the new one.
+      // At first, server 1 still reports that it is a follower, but of the dead leader. Only a
+      // write through the new leader shows that it has rejoined.
       await ensemble.writeThrough(ensemble.server(2));
       const leader = await ensemble.leader();
       await waitFor('the frozen server to have caught up', 60_000, async () => {

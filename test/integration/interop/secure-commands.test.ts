@@ -17,7 +17,7 @@ const DEADLINE_MS = 90_000;
 const HOSTS = ['127.0.0.1', '127.0.0.2'];
 const LOGIN = 'org.apache.zookeeper.server.auth.DigestLoginModule required';
 
-/** Two members on different addresses, so that only the named port leads from one to the other. */
+/** Two members on different addresses, so a command must reuse the given port to find the other. */
 class SecureEnsemble {
   readonly home = fs.mkdtempSync(join(tmpdir(), 'zabra-secure-'));
   readonly servers: ServerProcess[];

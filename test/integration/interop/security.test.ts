@@ -90,7 +90,7 @@ before(async () => {
   jaas('server.jaas', 'Server', 'user_bob="bobsecret" user_eve="evesecret" user_super="planted"');
   jaas('bob.jaas', 'Client', 'username="bob" password="bobsecret"');
   jaas('wrong.jaas', 'Client', 'username="bob" password="wrong"');
-  // The servers inherit it: ours reads the first, a JVM the second.
+  // The servers inherit these variables: Zabra reads the first, and a JVM the second.
   const flag = `-Djava.security.auth.login.config=${at('server.jaas')}`;
   process.env['SERVER_JVMFLAGS'] = flag;
   process.env['JDK_JAVA_OPTIONS'] = flag;
@@ -108,7 +108,7 @@ interface ShellResult {
   readonly status: number;
 }
 
-/** Java's arguments for Apache's shell of 3.9.5 at one server. */
+/** Returns the Java arguments that connect Apache's 3.9.5 shell to one server. */
 function shellAt(server: number, flags: readonly string[]): string[] {
   const port = ensemble.servers[server]?.clientPort;
   const main = ['org.apache.zookeeper.ZooKeeperMain', '-server', `localhost:${port}`];
@@ -116,7 +116,7 @@ function shellAt(server: number, flags: readonly string[]): string[] {
   return [...SHORT_LIVED_JVM, ...heap, ...flags, '-cp', classPathOf('apache-3.9.5'), ...main];
 }
 
-/** One command, after which the shell ends. */
+/** Runs one command, after which the shell exits. */
 async function shell(
   server: number,
   flags: readonly string[],
@@ -133,8 +133,8 @@ async function shell(
 }
 
 /**
- * One command, and the shell stays until it has said all that is wanted: a thread of its own tells
- * of events, and a shell that ends does not wait for it.
+ * Runs one command and keeps the shell open until it has printed the expected output. Events are
+ * printed by a separate thread, which the shell does not wait for when it exits.
  */
 async function shellUntil(
   server: number,
@@ -197,7 +197,7 @@ describe(`authenticated clients against three ${KIND} servers`, { concurrency: 1
     const mine = await shell(1, alice, 'create', '/mine', 'hello', 'auth::cdrwa');
     assert.match(mine.text, /Created \/mine/);
     const acl = await shell(2, admin, 'getAcl', '/mine');
-    // The shell writes commas of an id in their own way.
+    // The shell percent-encodes the commas in an id.
     const printed = ALICE_DN.replaceAll(',', '%2C');
     assert.ok(acl.text.includes(`'x509,'${printed}\n: cdrwa`), acl.text);
     assert.match((await shell(2, bob, 'get', '/own')).text, /^world$/m);

@@ -42,7 +42,7 @@ class Mover {
     this.#ports = ports;
   }
 
-  /** What is heard by who asks at `from` for a session that is at `to` by now. */
+  /** Returns the result of sending `request` to `from` after the session has moved to `to`. */
   async outcome(from: string, to: string, request: Request): Promise<string> {
     const { old, present } = await this.#moved(from, to);
     const w = new JuteWriter(256);
@@ -57,7 +57,7 @@ class Mover {
     return first.kind === 'reply' ? `answered ${first.err}` : renderEntry(first);
   }
 
-  /** A new session that has moved, and who had it; made anew if a server cut one off first. */
+  /** Creates and moves a session, and returns both connections. Retries if either closes early. */
   async #moved(from: string, to: string): Promise<{ old: Link; present: Link }> {
     return await waitFor('a session that moves', DEADLINE_MS, async () => {
       const label = `s${this.#count++}`;
@@ -87,7 +87,7 @@ class Mover {
   }
 }
 
-/** Where the leader and its follower are, once both say what they are. */
+/** Waits until the leader and the follower report their roles, and returns their ports. */
 async function portsByRole({ servers }: TestEnsemble): Promise<ReadonlyMap<string, number>> {
   return await waitFor('a leader and a follower', DEADLINE_MS, async () => {
     const roles = await Promise.all(servers.map((server) => server.mode()));

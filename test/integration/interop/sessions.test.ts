@@ -10,7 +10,7 @@ import type { ServerKind } from '../process/server-process.ts';
 
 const APACHE = 'apache-3.9.5';
 
-/** The last one leads mostly, and the first one is left alone in read-only mode. */
+/** The last server usually leads. The first is the sole survivor in the read-only test. */
 const ENSEMBLES: readonly (readonly [ServerKind, ServerKind, ServerKind])[] = [
   [APACHE, APACHE, APACHE],
   [APACHE, APACHE, 'zabra'],

@@ -19,11 +19,11 @@ interface Outcome {
   readonly status: number | null;
 }
 
-/** What the other shell may print in another way, or what no two runs have in common. */
+/** Normalizes output that may differ between the shells or between runs. */
 const NORMAL: readonly (readonly [RegExp, string])[] = [
-  // Events come from a thread of their own, in two prints: where each stands is chance.
+  // A separate thread prints each event in two writes, so their positions are nondeterministic.
   [/\n(?:WATCHER::|WatchedEvent [^\n]*)\n/g, ''],
-  // Without a terminal one shell shows prompts and the other says that it does not.
+  // Without a terminal, one shell prints prompts and the other prints a notice instead.
   [/\[zk: [^\]]*\] /g, ''],
   [/^(?:JLine|SLF4J).*\n/gm, ''],
   [/([cm]time) = .*/g, '$1 = T'],
@@ -47,8 +47,8 @@ function normal(text: string): string {
 }
 
 /**
- * Events that were told, in no order. The end of a session counts once: Apache's shell may end
- * before it has told of that of its last one.
+ * Returns the printed events, sorted. The Closed event counts only once, because Apache's shell may
+ * exit before printing it for its last session.
  */
 function eventsIn(text: string): string[] {
   const events: string[] = text.match(/WatchedEvent .*/g) ?? [];
@@ -58,7 +58,7 @@ function eventsIn(text: string): string[] {
 }
 
 async function run(command: string, args: readonly string[]): Promise<Outcome> {
-  // Java reads and prints the letters of its locale alone.
+  // Java can read and print only the characters of its locale's encoding.
   const env = { ...process.env, LC_ALL: 'C.UTF-8' };
   const child = spawn(command, args, { cwd: ROOT, env, timeout: 120_000 });
   let stdout = '';

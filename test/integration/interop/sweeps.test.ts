@@ -19,7 +19,7 @@ const APACHE = 'apache-3.10.0';
 const FLAGS = '-Dznode.container.checkIntervalMs=500';
 const EXTRA = ['extendedTypesEnabled=true'];
 const LONG_MS = 1_000_000;
-/** Enough for it to get children before a sweep, even on a machine that stands still at times. */
+/** A TTL long enough to create the children before a sweep, even if the machine stalls. */
 const PARENT_MS = 4000;
 
 interface Call {
@@ -39,7 +39,7 @@ function container(path: string): Call {
 const remove = (path: string): Call => versioned(OpCode.delete, path, -1);
 const create = (path: string, flags = 0): Call => plainCreate(path, 'x', flags);
 
-/** What is done, and which children are left once the sweeps have taken all that they may. */
+/** The calls of each phase, and the children that remain after all eligible znodes are swept. */
 const PHASES: readonly { readonly calls: readonly Call[]; readonly left: string }[] = [
   {
     calls: [
@@ -84,7 +84,7 @@ function batch(slot: number, calls: readonly Call[]): Step {
   return { kind: 'batch', parts: [{ slot, requests }], pieces: 1 };
 }
 
-/** What the watcher heard, phase by phase and without order, and the last zxid of each. */
+/** Returns each phase's watch events, ignoring their order, and its last zxid. */
 async function storyOf(kind: ServerKind): Promise<string[]> {
   const story: string[] = [];
   const environment = { JAVA_TOOL_OPTIONS: FLAGS, SERVER_JVMFLAGS: FLAGS };
@@ -114,8 +114,8 @@ async function storyOf(kind: ServerKind): Promise<string[]> {
         return (await ask([{ opcode: OpCode.getChildren, fields: list }])).includes(left);
       });
       story.push(...heard.map(({ body }) => body).toSorted());
-      // Apache's sweep asks again for a deletion that it has asked for and that is not applied yet.
-      // That takes a zxid and does nothing: how often is chance.
+      // Apache's sweep may repeat a deletion that is not applied yet. Each repeat consumes a zxid
+      // and has no effect, and their number is nondeterministic.
       const refused = kind === APACHE ? ownRefusedZxids(server) : [];
       const count = refused.filter((zxid) => zxid <= run.lastZxid).length;
       story.push(`zxid ${run.lastZxid - count}`);

@@ -58,7 +58,7 @@ export class ThreeServers {
     return this.#ensembles.get(kind)?.servers[0]?.clientPort ?? 0;
   }
 
-  /** What a client sees that sends all of it at once; `$` is a znode of its own. */
+  /** Pipelines the calls and returns the client's transcript. `$` is a fresh znode for this run. */
   async seenBy(kind: ServerKind, calls: readonly Call[]): Promise<string> {
     const run = await ServerRun.begin(this.portOf(kind), `/run-${this.#runCount++}`);
     const [seen = []] = await run.perform({

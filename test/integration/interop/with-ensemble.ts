@@ -20,7 +20,7 @@ export async function withEnsemble(
   });
 }
 
-/** Answers what client scripts ask for. */
+/** Returns a handler for the `ask` lines of client scripts. */
 export function leaderKiller(ensemble: TestEnsemble): (name: string) => Promise<void> {
   let killed: ServerProcess | null = null;
   return async (name) => {

@@ -16,12 +16,12 @@ const APACHE = 'apache-3.9.5';
 const DEADLINE_MS = 30_000;
 const WORDS = ['cons', 'dump', 'wchs', 'wchc', 'wchp', 'hash', 'gtmk', 'crst', 'isro', 'ruok'];
 
-/** What no two runs have in common. */
+/** Normalizes the values that vary between runs. */
 const NORMAL: readonly (readonly [RegExp, string])[] = [
   [/127\.0\.0\.1:\d+/g, 'H:P'],
   [/0x[0-9a-f]{13,16}/g, 'SESSION'],
   [/(est|lresp|llat|minlat|avglat|maxlat)=\d+/g, '$1=N'],
-  // How many pings there were is chance; so is whether Apache has noted its last reply.
+  // The number of pings varies, and Apache may not have counted its last reply yet.
   [/queued=\d+,recved=\d+,sent=\d+,sid/g, 'queued=N,recved=N,sent=N,sid'],
   // Apache lists sets that have become empty as well.
   [/^0 expire at .*\n/gm, ''],
@@ -29,7 +29,7 @@ const NORMAL: readonly (readonly [RegExp, string])[] = [
   [/\w{3} \w{3} \d\d \d\d:\d\d:\d\d \w+ \d{4}/g, 'DATE'],
 ];
 
-/** Lines of one list have no order: each is sorted, with what stands below a line kept to it. */
+/** Normalizes the text and sorts each list, keeping indented lines with their parent line. */
 function normal(text: string): string {
   const plain = NORMAL.reduce((done, [pattern, by]) => done.replaceAll(pattern, by), text);
   const lists = plain.split(/(?<=:\n)(?!\t)/);
@@ -46,7 +46,7 @@ function normal(text: string): string {
 
 function ignore(): void {}
 
-/** Something of everything that words list. */
+/** Creates some of each kind of state that the four-letter words report. */
 async function act(zk: ZooKeeperClient): Promise<void> {
   for (let index = 0; index < 130; index++) await zk.create(`/n${index}`, `${index}`);
   for (const name of ['/e1', '/e2']) await zk.create(name, 'x', { ephemeral: true });
@@ -57,7 +57,7 @@ async function act(zk: ZooKeeperClient): Promise<void> {
   await zk.addWatch('/n4');
 }
 
-/** What a standalone server says to each word. */
+/** Returns a standalone server's response to each word. */
 async function saidBy(kind: ServerKind): Promise<readonly string[]> {
   const said: string[] = [];
   await TestEnsemble.run({ kinds: [kind] }, async (ensemble) => {
@@ -72,7 +72,7 @@ async function saidBy(kind: ServerKind): Promise<readonly string[]> {
     said.push(`gtmk after stmk: ${await askWord(port, 'gtmk')}`);
     said.push(`stmk without a mask: ${await askWord(port, 'stmk')}`);
     await zk.close();
-    // Apache answers closeSession before it takes the watches of the connection off.
+    // Apache replies to closeSession before it removes the connection's watches.
     if (kind === APACHE) {
       await waitFor('the watches to go', DEADLINE_MS, async () =>
         (await askWord(port, 'wchs')).startsWith('0 connections'),
@@ -85,7 +85,7 @@ async function saidBy(kind: ServerKind): Promise<readonly string[]> {
   return said;
 }
 
-/** Digests are of times, too. */
+/** Masks the digests, because they depend on timestamps. */
 function withoutDigests(said: readonly string[]): readonly string[] {
   return said.map((text) => (text.startsWith('hash') ? text.replace(/: \d+\n/g, ': D\n') : text));
 }

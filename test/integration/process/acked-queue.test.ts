@@ -16,7 +16,7 @@ const DEADLINE_MS = 120_000;
 class Consumers {
   readonly delivered: number[] = [];
   readonly acknowledged: number[] = [];
-  /** The next consumers to claim an item crash with it. */
+  /** The number of consumers that are still to crash right after claiming an item. */
   crashesDue = 0;
   crashes = 0;
 

@@ -16,7 +16,7 @@ import { waitFor } from './wait-for.ts';
 const ZABRA = ['zabra', 'zabra', 'zabra'] as const;
 const SEVERAL = { JVMFLAGS: '-Dzookeeper.multiAddress.enabled=true' };
 
-/** A write through each member, and the same state everywhere. */
+/** Writes through each member, and asserts that all have the same state. */
 async function assertWorks(ensemble: TestEnsemble): Promise<void> {
   for (const { clientPort } of ensemble.servers) {
     const zk = await connect(`127.0.0.1:${clientPort}`, { sessionTimeoutMs: 10_000 });
@@ -39,7 +39,7 @@ describe('members whose names resolve only later', { concurrency: 1 }, () => {
       const files = servers.map((_, index) => join(directory, `names-${index + 1}`));
       for (const [index, server] of servers.entries()) {
         const file = files[index] as string;
-        // A name of one's own is known from the start.
+        // Each server can resolve its own name from the start.
         writeNames(file, { [`member-${index + 1}.test`]: '127.0.0.1' });
         Object.assign(server.environment, namedBy(file));
         server.start();
@@ -81,7 +81,7 @@ describe('a leader whose name the others cannot resolve', { concurrency: 1 }, ()
         Object.assign(server.environment, namedBy(file));
       }
       const [one, two, three] = ensemble.servers;
-      // These two have no other leader than the third.
+      // Start only servers 1 and 3, so that server 3 is elected.
       for (const server of [one, three]) server?.start();
       for (const server of [one, three]) await server?.waitUntilServing(20_000);
       assert.equal(await three?.mode(), 'leader');

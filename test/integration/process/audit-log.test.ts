@@ -31,7 +31,7 @@ async function linesOf(kind: ServerKind): Promise<string[]> {
     await server.end('SIGTERM');
     lines = server.log().match(/(?:session|user)=\S+\t.*/g) ?? [];
   });
-  // Who somebody is has no fixed order.
+  // A client's identities are listed in no fixed order.
   const inOrder = (_: string, names: string) => `user=${names.split(',').toSorted().join(',')}`;
   return lines.map((line) => line.replace(/0x[0-9a-f]+/, '0x?').replace(/user=(\S+)/, inOrder));
 }

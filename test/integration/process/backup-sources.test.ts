@@ -38,7 +38,7 @@ it('copies and restores refuse a snapshot that differs from its digest', () =>
       await createMany(client, '/app/n', 5);
       const [saved, mixed] = [join(home, 'saved'), join(home, 'snapshot.2')];
       await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saved);
-      // The same Adler-32, so every checksum of the file still holds.
+      // This change preserves the Adler-32, so all of the file's checksums remain valid.
       fs.writeFileSync(mixed, fs.readFileSync(saved, 'latin1').replace('VALUE', 'W?MUE'), 'latin1');
       const [from, to] = [`${mixed}:/app`, `${ensemble.connectString(1)}/copy`];
       const refusal = /it is a fuzzy/;

@@ -17,7 +17,7 @@ import type { ServerKind } from './server-process.ts';
 interface Write {
   readonly name: string;
   readonly sentMs: number;
-  /** Infinity while nobody has acknowledged it. */
+  /** Infinity until the write is acknowledged. */
   ackedMs: number;
 }
 
@@ -100,7 +100,7 @@ async function namesIn(servers: string): Promise<ReadonlySet<string>> {
   return new Set(children);
 }
 
-/** The members' own files say the same of that moment. */
+/** Checks that the archive and each member's own files give the same digest at `moment`. */
 async function comparesDigests(
   ensemble: ChangingEnsemble,
   archive: string,
@@ -123,7 +123,7 @@ async function digestOf(file: string): Promise<string> {
   return /^zxid +(\S+)[^]*^digest +(\S+)/m.exec(text)?.slice(1).join(' ') ?? assert.fail(text);
 }
 
-/** A bit that has changed is found before anything is written. */
+/** Checks that a flipped bit is detected before anything is written. */
 async function refusesDamage(archive: string, moment: string, target: string): Promise<void> {
   const damaged = `${archive}-damaged`;
   fs.cpSync(archive, damaged, { recursive: true });

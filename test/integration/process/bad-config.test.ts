@@ -11,11 +11,11 @@ import { ROOT } from './server-process.ts';
 interface BadConfig {
   readonly name: string;
   readonly lines: readonly string[];
-  /** Null for none. */
+  /** The contents of the myid file; null to omit the file. */
   readonly myid: string | null;
-  /** Beside zoo.cfg. */
+  /** A logback configuration to write next to zoo.cfg. */
   readonly logback?: string;
-  /** What the one line must say. */
+  /** The pattern that the error line must match. */
   readonly reason: RegExp;
 }
 

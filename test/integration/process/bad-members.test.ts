@@ -48,7 +48,7 @@ function leaderships(): number {
   ].length;
 }
 
-/** Runs `use` while a client writes: nothing may happen to it, nor to the leader. */
+/** Runs `use` while a client writes, and asserts that the client and the leader are unaffected. */
 async function undisturbed(use: () => Promise<void>): Promise<void> {
   const zk = await connect(`127.0.0.1:${server(2).clientPort}`, { sessionTimeoutMs: 10_000 });
   const states: string[] = [];
@@ -170,7 +170,7 @@ describe('a member that claims to be ahead', { concurrency: 1 }, () => {
           server(LEADER),
           /Closing learner 1 .*: its history of epoch 5 is from another ensemble/,
         );
-        // Longer than the leader waits for a member that has only promised too much.
+        // Outlast the leader's grace period for a member that has merely accepted a later epoch.
         await waitFor('initLimit to pass', 20_000, () => {
           const times = [
             ...server(LEADER)
@@ -198,7 +198,7 @@ describe('a member that claims to be ahead', { concurrency: 1 }, () => {
       await waitForLine(server(LEADER), /A quorum packet from .* has the impossible epoch 8388607/);
       await converse(quorum, [followerInfo(1, 0x10_0000)]);
       await waitForLine(server(LEADER), /Closing learner 1 .*its accepted epoch 1048576 is far/);
-      // As long as the true one is in step, nobody else of its id gets as far as this.
+      // Stop the real server 1: while it is in sync, an impostor with its id is rejected earlier.
       await server(1).end('SIGTERM');
       await converse(quorum, [followerInfo(1, 1), ackEpoch(0x1000, 7)]);
       await waitForLine(server(LEADER), /Closing learner 1 .*its history of epoch 4096 is from/);

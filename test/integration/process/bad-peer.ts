@@ -34,7 +34,7 @@ function packet(type: number, [hi, lo]: readonly [number, number], data: Uint8Ar
   return w.toBytes();
 }
 
-/** FOLLOWERINFO: the first word of a server that has promised that epoch. */
+/** Encodes FOLLOWERINFO, the first packet of a follower with this accepted epoch. */
 export function followerInfo(sid: number, acceptedEpoch: number): Uint8Array {
   const data = new JuteWriter();
   data.long(0, sid);
@@ -43,14 +43,14 @@ export function followerInfo(sid: number, acceptedEpoch: number): Uint8Array {
   return packet(PacketType.FOLLOWERINFO, [acceptedEpoch, 0], data.toBytes());
 }
 
-/** ACKEPOCH: the history that it claims to have, up to a counter within an epoch. */
+/** Encodes an ACKEPOCH that claims a history up to this epoch and counter. */
 export function ackEpoch(currentEpoch: number, counter: number): Uint8Array {
   const data = new JuteWriter();
   data.int(currentEpoch);
   return packet(PacketType.ACKEPOCH, [currentEpoch, counter], data.toBytes());
 }
 
-/** Says these one after another, each behind an answer, and waits until the server hangs up. */
+/** Sends each message after the reply to the previous one, and waits for the server to close. */
 export async function converse(port: number, words: readonly Uint8Array[]): Promise<Buffer> {
   const chunks: Buffer[] = [];
   const rest = [...words];
@@ -75,7 +75,7 @@ export async function converse(port: number, words: readonly Uint8Array[]): Prom
   });
 }
 
-/** Sends these bytes and hangs up when they have left. */
+/** Sends these bytes, and closes the connection once they are flushed. */
 export async function sendAndForget(port: number, bytes: Uint8Array): Promise<void> {
   const socket = net.connect(port, '127.0.0.1');
   socket.on('error', () => undefined);

@@ -6,8 +6,8 @@
 import { isZooKeeperError, type ZooKeeperClient } from '@zabra/client';
 
 /**
- * From here on the client sees all that was acknowledged to anybody before. A refused write has its
- * place among the others, and changes nothing.
+ * After this call, the client sees every write previously acknowledged to any client. It sends a
+ * write that fails, which is ordered with all other writes but changes nothing.
  */
 export async function catchUp(zk: ZooKeeperClient): Promise<void> {
   try {

@@ -14,22 +14,22 @@ import { readQuorum } from './health.ts';
 import { type ServerKind, ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
-/** What of a server's line is not as it was at first. */
+/** Changes to a server's initial `server.N` line. */
 export interface LineChange {
   readonly role?: 'participant' | 'observer';
-  /** Its second client port, or its second quorum and election ports. */
+  /** Switches to the alternate client port, or to the alternate quorum and election ports. */
   readonly movesClients?: boolean;
   readonly movesQuorum?: boolean;
 }
 
-/** May do everything, reconfigure as well. */
+/** The super user, which has all permissions, including reconfig. */
 export const SUPER: Identity = { scheme: 'digest', auth: 'super:secret' };
 const SUPER_DIGEST = `super:${createHash('sha1').update(SUPER.auth).digest('base64')}`;
 const PORTS_PER_SERVER = 7;
 const TICK_TIME_MS = 500;
 const DEADLINE_MS = 60_000;
 
-/** Where each port of a server stands among those reserved for it. */
+/** The index of each port among those reserved for a server. */
 const PORT = { client: 0, quorum: 1, election: 2, health: 3, otherClient: 4, otherQuorum: 5 };
 
 export class ChangingEnsemble {
@@ -66,7 +66,7 @@ export class ChangingEnsemble {
   /** `server.N=…` */
   line(sid: number, change: LineChange = {}): string {
     const quorum = this.port(sid, change.movesQuorum === true ? 'otherQuorum' : 'quorum');
-    // The port behind the other quorum port is the other election port.
+    // The alternate election port follows the alternate quorum port.
     const election =
       change.movesQuorum === true
         ? (this.#ports[sid * PORTS_PER_SERVER - 1] as number)
@@ -108,16 +108,16 @@ export class ChangingEnsemble {
     return server;
   }
 
-  /** One server alone, ready to be joined. */
+  /** Starts a single-member ensemble that other servers can join. */
   async startFirst(sid = 1): Promise<void> {
     await this.start(sid, [this.line(sid)]).waitUntilServing(DEADLINE_MS);
   }
 
-  /** Starts servers that are no members yet and waits until they follow those that are. */
+  /** Starts servers that are not members yet, and waits until they follow the members' leader. */
   async startJoiners(members: readonly number[], sids: readonly number[]): Promise<void> {
     const present = members.map((sid) => this.line(sid));
     const joiners = sids.map((sid) => {
-      // Either role does: not being a member yet, it votes in neither.
+      // Either role works, because a server does not vote until it is a member.
       const role = sid % 2 === 0 ? 'participant' : 'observer';
       return this.start(sid, [...present, this.line(sid, { role })]);
     });
@@ -130,12 +130,12 @@ export class ChangingEnsemble {
     return server;
   }
 
-  /** Where clients of these servers connect, whether they run or not. */
+  /** Returns the connect string for these servers, whether or not they are running. */
   connectString(...sids: readonly number[]): string {
     return sids.map((sid) => `127.0.0.1:${this.port(sid, 'client')}`).join(',');
   }
 
-  /** Sid of the one that leads. */
+  /** Waits for a leader among these servers, and returns its sid. */
   async leader(...sids: readonly number[]): Promise<number> {
     return await waitFor('a leader', DEADLINE_MS, async () => {
       for (const sid of sids) if ((await this.server(sid).mode()) === 'leader') return sid;
@@ -143,7 +143,7 @@ export class ChangingEnsemble {
     });
   }
 
-  /** Waits until these servers of ours have the same zxid and the same tree. */
+  /** Waits until these Zabra servers have the same zxid and the same tree. */
   async waitUntilEqual(...sids: readonly number[]): Promise<void> {
     const ports = sids.map((sid) => this.port(sid, 'health'));
     await waitFor(`equal trees on servers ${sids.join(', ')}`, DEADLINE_MS, async () => {
@@ -155,7 +155,7 @@ export class ChangingEnsemble {
     });
   }
 
-  /** The files of a server's configuration by name, as they are now. */
+  /** Returns the current contents of a server's configuration files, by name. */
   files(sid: number): Map<string, string> {
     const home = join(this.directory, `s${sid}`);
     const names = readdirSync(home).filter((name) => name.startsWith('zoo.cfg'));

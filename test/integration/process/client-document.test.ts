@@ -19,10 +19,10 @@ const TIMEOUT_MS = 60_000;
 const TEXT = readFileSync(join(ROOT, 'docs/client.md'), 'utf8');
 
 interface Example {
-  /** The heading that it stands under. */
+  /** The heading of the example's section. */
   readonly heading: string;
   readonly code: string;
-  /** The lines that it says it prints. */
+  /** The expected output, from the example's comments. */
   readonly prints: readonly string[];
 }
 
@@ -37,7 +37,7 @@ function examplesIn(text: string): Example[] {
   });
 }
 
-/** A module: the imports in front, `zk` where the example does not make its own, then the rest. */
+/** Builds a module: the imports, a `zk` client unless the example creates one, then the rest. */
 function moduleOf(code: string, servers: string): string {
   const isImport = (line: string): boolean => line.startsWith('import ');
   const lines = code.replaceAll(/'(?:127|zk1)[\w.:,]*(\/app)?'/g, `'${servers}$1'`).split('\n');

@@ -27,7 +27,7 @@ export class ClientFixture {
     this.#authority = authority;
   }
 
-  /** With more lines of `zoo.cfg`, if need be; the servers serve when it resolves. */
+  /** Starts the servers with `more` added to `zoo.cfg`, and resolves once they are serving. */
   static async start(kind: ServerKind, ...more: readonly string[]): Promise<ClientFixture> {
     const directory = mkdtempSync(join(tmpdir(), 'zabra-client-'));
     const at = (name: string, text: string): string => {
@@ -40,7 +40,7 @@ export class ClientFixture {
       'jaas.conf',
       `Server { ${PROVIDERS}.DigestLoginModule required user_bob="bobsecret"; };\n`,
     );
-    // The servers inherit it: ours read the first, a JVM reads the second.
+    // The servers inherit these variables: Zabra reads the first, and a JVM the second.
     const flags = `-Djava.security.auth.login.config=${jaas} -Dreadonlymode.enabled=true`;
     process.env['SERVER_JVMFLAGS'] = flags;
     process.env['JDK_JAVA_OPTIONS'] = flags;
@@ -63,7 +63,7 @@ export class ClientFixture {
     return new ClientFixture(ensemble, directory, authority);
   }
 
-  /** To all servers, or to those that are named. */
+  /** Connects a client to the given servers, or by default to the whole ensemble. */
   async connect(
     options: ConnectOptions = {},
     chroot = '',
@@ -75,7 +75,7 @@ export class ClientFixture {
     });
   }
 
-  /** What makes a client `CN=name` over TLS. */
+  /** Returns TLS options that authenticate a client as `CN=name`. */
   as(name: string): TlsOptions {
     const known = this.#certificates.get(name);
     const cert = known ?? this.#authority.issue({ subject: [[CN, name]] });
@@ -99,7 +99,7 @@ export class ClientFixture {
   }
 }
 
-/** What it was rejected with; an error of its own when it was not. */
+/** Returns the promise's rejection reason, or a new Error if the promise resolves. */
 export async function rejection(promise: Promise<unknown>): Promise<unknown> {
   return await promise.then(
     (value) => new Error(`It resolved with ${String(value)}`),

@@ -131,7 +131,7 @@ function servers(fixture: () => ClientFixture): void {
     await zk.create('/moved', null, { ephemeral: true });
     await using stream = new WatchStream();
     await zk.getData('/moved', { watch: stream });
-    // A server refuses whoever has seen more than itself; it has made this session behind all that.
+    // A server refuses clients that are ahead of it. A new session proves that it has caught up.
     await using there = await fixture().connect({}, '', second);
     assert.equal(there.server, second);
     const left = stateOf(zk, 'CONNECTING');
@@ -191,7 +191,7 @@ function losses(fixture: () => ClientFixture): void {
     await lost;
     const settled = await outcomes;
     const firstLost = settled.findIndex((one) => one instanceof Error);
-    // What was answered stands before what was not.
+    // All answered requests must precede the first one that lost its connection.
     if (firstLost >= 0) {
       for (const one of settled.slice(firstLost)) {
         assert.ok(one instanceof ConnectionLossError, String(one));
@@ -220,7 +220,7 @@ function losses(fixture: () => ClientFixture): void {
   });
 }
 
-/** A write that a change of leader may have cut off is tried again. */
+/** Retries a write that a leader change may have interrupted. */
 async function eventually(write: () => Promise<unknown>): Promise<void> {
   for (;;) {
     const error = await write().then(

@@ -160,7 +160,7 @@ function removals(clients: Clients): void {
       assert.match(removed ?? '', new RegExp(`^\\w+WatchRemoved ${path}$`));
       await other.create(`${path}/child`);
       await other.setData(path, 'y');
-      // Their servers may differ, and this one may not have heard of the change yet.
+      // The clients may be on different servers, and this one may not have the change yet.
       await zk.sync(path);
       await zk.exists(path, { watch: stream });
       await other.delete(`${path}/child`);

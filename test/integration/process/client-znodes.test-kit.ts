@@ -262,7 +262,7 @@ function quotaMethods(fixture: () => ClientFixture, client: () => ZooKeeperClien
     await zk.create(`${quota}/q/zookeeper_limits`, limits);
     await zk.create(`${quota}/q/zookeeper_stats`, 'count=0,bytes=0');
     await zk.create('/znodes/q/1');
-    // Apache's leader counts what its own tree has, which may be behind that of a follower.
+    // Apache's leader checks quotas against its own tree, which may lag behind a follower's.
     const { clientPort } = await fixture().ensemble.leader();
     await using there = await fixture().connect({}, '', `127.0.0.1:${clientPort}`);
     await waitFor('the leader to count both', 20_000, async () => {

@@ -48,7 +48,7 @@ export class DrillLoad {
     return load;
   }
 
-  /** Waits until every writer has come some writes further, or something has gone wrong. */
+  /** Waits until every writer has completed `count` more writes, or a failure occurs. */
   async progress(count: number): Promise<void> {
     const writers = [this.#sequence, ...this.#pairs.map(({ register }) => register)];
     const wanted = writers.map((writer) => writer.acknowledgedCount + count);
@@ -58,7 +58,7 @@ export class DrillLoad {
     });
   }
 
-  /** Ends the load, judges all of it and says what there was. */
+  /** Stops the workload, validates the results, and returns a summary. */
   async end(): Promise<string> {
     await this.#sequence.end();
     await this.#lasting.end();
@@ -73,7 +73,7 @@ export class DrillLoad {
     return report;
   }
 
-  /** The drill has failed: nobody goes on. */
+  /** Abandons all clients after the test has failed. */
   abandon(): void {
     for (const { zk } of this.#clients) zk.abandon();
   }
@@ -83,7 +83,7 @@ export class DrillLoad {
     this.#clients.push(writer);
     const register = new Register(writer, `/drill/register-${number}`);
     await register.begin();
-    // From here on: a server that grants a session has heard of all that was written before.
+    // Connect only now: a server that grants a session has applied all earlier writes.
     const reader = await LastingClient.open(this.#connectString, `watcher ${number}`);
     this.#clients.push(reader);
     const watcher = new OneShotWatcher(reader, register);

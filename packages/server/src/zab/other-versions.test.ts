@@ -16,12 +16,12 @@ import { bytesOf, type ScriptLink } from './script-host.test-kit.ts';
 
 const z = makeZxid;
 const FUTURE = 99;
-/** Of the range of our own packets, and of no version yet. */
+/** A packet type in Zabra's range that no version uses yet. */
 const UNKNOWN_PACKET = 0x5a7f;
 const MORE = bytesOf('0000000c 7768617465766572');
 const EIGHT_ZEROS = '0'.repeat(16);
 
-/** What stands behind a record, read as a declaration. */
+/** Parses the bytes that follow a record as a version declaration. */
 function readBehind(hex: string): number {
   const bytes = bytesOf(hex);
   return readDeclaration(new JuteReader().reset(bytes, 0, bytes.length));
@@ -49,7 +49,7 @@ describe('a declaration', () => {
   });
 });
 
-/** An established leader with fast failure detection and the learner 3 of that version. */
+/** An established leader with fast failure detection, and learner 3 running `version`. */
 function leaderWith(version: number, more = ''): { fixture: LeaderFixture; three: ScriptLink } {
   const fixture = new LeaderFixture();
   fixture.host.pace = new MemberPace(600);
@@ -124,7 +124,7 @@ describe('a learner', () => {
     fixture.hear(UNKNOWN_PACKET, 0, MORE);
     assert.deepEqual(fixture.host.takeDeeds(), []);
     assert.equal(fixture.link.closedFor, null);
-    // Pauses, and something behind them that is not for us.
+    // The data is the leader's `floorMs`, then `unheardMs`, which does not affect the reply.
     fixture.hear(PacketType.PING, z(2, 0), bytesOf('00000008 0000000c'));
     assert.deepEqual(fixture.link.take(), ['PING 200000000 00000000']);
     assert.equal(fixture.learner.handOver?.requestLeadership(), true);

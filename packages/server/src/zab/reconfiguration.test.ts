@@ -17,7 +17,7 @@ const HELD = z(1, 1);
 const START = z(2, 0);
 const [A, B, C, D] = ['a', 'b', 'c', 'd'].map((host, index) => `server.${index + 1}=${host}:1:2`);
 
-/** The fixture's leader is server 1 of three; 2 and 3 follow, and so do those that are given. */
+/** Establishes server 1 as the leader of three. Servers 2, 3 and `others` follow it. */
 function established(...others: readonly number[]): [LeaderFixture, Map<number, ScriptLink>] {
   const fixture = new LeaderFixture();
   fixture.host.holds([HELD], 1);
@@ -31,12 +31,12 @@ function established(...others: readonly number[]): [LeaderFixture, Map<number, 
   return [fixture, links];
 }
 
-/** How the fixture shows data with a line end in it. */
+/** Joins the lines and encodes them as hex, which is how the fixture prints multi-line data. */
 function hexOf(...lines: readonly (string | undefined)[]): string {
   return bytesToHex(utf8Encode(lines.join('\n')));
 }
 
-/** Proposes that configuration, which counts beside the committed one from here on. */
+/** Proposes a configuration. Commits then need a quorum of both it and the committed one. */
 function reconfigure(fixture: LeaderFixture, ...lines: readonly (string | undefined)[]): number {
   const text = lines.join('\n');
   const { host } = fixture;

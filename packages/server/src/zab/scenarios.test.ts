@@ -25,7 +25,7 @@ test('S1: the leader compares learners with the end of its log, committed or not
   fixture.stored();
   fixture.ackEpoch(behind, 1, z(1, 2));
   assert.equal(behind.closedFor, null);
-  // What is in the log, and was never committed, is history that every follower gets.
+  // Uncommitted log entries become part of the history that every follower receives.
   fixture.stored();
   fixture.stored();
   const other = fixture.join(3, z(1, 1));
@@ -349,7 +349,7 @@ test('S20: truncated and malformed votes are dropped, and the mesh keeps running
 });
 
 test('a proposal that a follower acknowledged is never truncated while the ACK may count', () => {
-  // Released leaders answer this follower with TRUNC, though its ACK may commit the proposal.
+  // Apache leaders answer this follower with TRUNC, though its ACK may commit the proposal.
   const fixture = new LeaderFixture();
   const two = fixture.establish();
   const zxid = fixture.propose();

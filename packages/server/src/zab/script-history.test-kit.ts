@@ -16,7 +16,7 @@ export class ScriptHistory implements HistoryStream {
   end = 0;
   reached = -1;
   syncedZxid = Number.POSITIVE_INFINITY;
-  /** Transactions that are read. */
+  /** The zxids that have been read from the files and are available to `next`. */
   readonly read: number[] = [];
 
   reach(zxid: number): boolean {

@@ -57,7 +57,7 @@ export function txn(zxid: number, text = 'x'): Proposal {
   return { zxid, buffer, start: 0, end: buffer.length };
 }
 
-/** Both kinds of link; keeps what was written and tells it as text. */
+/** A fake quorum or election link that records its output and returns it as text. */
 export class ScriptLink implements PacketLink, ElectionLink {
   static lastId = 0;
   readonly id: number = ScriptLink.lastId;
@@ -67,7 +67,7 @@ export class ScriptLink implements PacketLink, ElectionLink {
   isPaused = false;
   closedFor: string | null = null;
   finishedFor: string | null = null;
-  /** Bytes to come that are a snapshot's body. */
+  /** The number of upcoming bytes that belong to a snapshot body. */
   rawBytes = 0;
   #takenTo = 0;
 
@@ -115,14 +115,14 @@ export class ScriptLink implements PacketLink, ElectionLink {
     this.finishedFor ??= reason;
   }
 
-  /** Hex of everything since the last taking. */
+  /** Consumes the unread output and returns it as hex. */
   takeHex(): string {
     const hex = bytesToHex(this.written.buffer, this.#takenTo, this.written.position);
     this.#takenTo = this.written.position;
     return hex;
   }
 
-  /** Packets since the last taking: name, zxid, then the data as text where there is any. */
+  /** Consumes the unread packets and formats each as its name, zxid and data, if any. */
   take(): string[] {
     const found: string[] = [];
     const reader = new QuorumPacketReader(1 << 20, {
@@ -167,7 +167,7 @@ export class ScriptLink implements PacketLink, ElectionLink {
   }
 }
 
-/** Text when it is plain, else hex. */
+/** Formats the bytes as text if they are printable ASCII, otherwise as hex. */
 function printable(buffer: Uint8Array, start: number, end: number): string {
   const isPlain = buffer.subarray(start, end).every((byte) => byte >= 0x20 && byte < 0x7f);
   if (!isPlain) return bytesToHex(buffer, start, end);
@@ -192,7 +192,7 @@ abstract class ScriptHost {
   committedLog = new CommittedLog(500);
   lastProcessedZxid = 0;
   witness = { hi: 0, lo: 0, standing: 1, copied: NOWHERE, agreed: NOWHERE };
-  /** What the role did to its surroundings, in order. */
+  /** The calls that the role made to its host, in order. */
   readonly deeds: string[] = [];
   readonly warnings: string[] = [];
 
@@ -233,7 +233,7 @@ abstract class ScriptHost {
     return this.deeds.splice(0);
   }
 
-  /** As after recovery of that history. */
+  /** Sets the state as if this history had been recovered from disk. */
   holds(zxids: readonly number[], epoch: number): void {
     for (const zxid of zxids) this.committedLog.add(txn(zxid));
     const last = zxids.at(-1) ?? 0;
@@ -247,7 +247,7 @@ export class ScriptLeaderHost extends ScriptHost implements LeaderHost {
   ensemble = configOf(THREE_TEXT);
   verifiers: readonly QuorumVerifier[] = [makeVerifier(this.ensemble)];
   ensembleText = 'cfg';
-  /** Parts of the snapshot bodies that are asked for. */
+  /** The chunks of the body that each snapshot stream produces. */
   snapshotParts = ['sn', 'ap'];
   snapshotFails = false;
   onEstablishedDo: () => void = () => {};
@@ -363,7 +363,7 @@ export class ScriptLearnerHost extends ScriptHost implements LearnerHost {
   leaderVersion = 0;
   dialLimitTicks = 10;
   yieldsHistory = false;
-  /** What observers of ours were to be told of: zxid and who leads from there. */
+  /** The arguments of each `inform` call: the zxid, and the leader from that zxid on. */
   readonly informed: [zxid: number, leaderSid: number][] = [];
   readonly dials: { address: HostPort; link: ScriptLink }[] = [];
   touches: Uint8Array = new Uint8Array(0);
@@ -439,7 +439,7 @@ export function bytesOf(hex: string): Uint8Array {
   return bytes;
 }
 
-/** A packet as a role is given it. */
+/** Builds a packet in the form that is passed to a role. */
 export function packetOf(
   type: number,
   zxid: number,

@@ -10,9 +10,9 @@ import { parseEnsembleText } from './ensemble-text.ts';
 import type { ReconfigHost } from './reconfig-host.ts';
 
 export class ScriptReconfig implements ReconfigHost {
-  /** Why the next change ends the role; null: it does not. */
+  /** The reason with which the next change ends the role; null if the role continues. */
   end: string | null = null;
-  /** Seen and not committed. */
+  /** The configuration that is proposed but not yet committed. */
   proposed: EnsembleConfig | null = null;
   readonly #committed: () => EnsembleConfig;
   readonly #deeds: string[];

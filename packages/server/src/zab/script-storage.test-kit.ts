@@ -40,10 +40,10 @@ export class ScriptStorage implements ZabStorage, TransactionLog {
   }
 
   onCommitted(): void {
-    // Tests say themselves what is committed.
+    // Tests set the committed zxid themselves.
   }
 
-  /** Token of the request asked for last. */
+  /** The token of the most recent request. */
   get lastToken(): number {
     return this.#lastToken;
   }

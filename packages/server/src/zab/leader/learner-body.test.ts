@@ -13,12 +13,12 @@ import { LeaderFixture } from './leader-fixture.test-kit.ts';
 const z = makeZxid;
 const UNSENT_BYTES_MAX = 1 << 20;
 
-/** An established leader whose memory begins with 1:5; learner 3 has come with 1:2. */
+/** An established leader whose in-memory history starts at 1:5. Learner 3 connects at 1:2. */
 function withLearnerBehind(type: number = PacketType.FOLLOWERINFO): {
   fixture: LeaderFixture;
   link: ScriptLink;
   history: ScriptHistory;
-  /** Time passes, and the follower that makes a quorum answers. */
+  /** Advances the clock while the follower needed for the quorum keeps responding. */
   pass: (ms: number) => void;
 } {
   const fixture = new LeaderFixture();

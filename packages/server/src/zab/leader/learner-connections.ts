@@ -7,7 +7,7 @@
 import type { PacketLink, ZabHost } from '../zab-host.ts';
 import { LearnerHandler } from './learner-handler.ts';
 
-/** How long a new connection waits for a silent one with its sid. PINGs are sent twice per tick. */
+/** How long a new connection waits to replace a silent one with its sid (two PINGs per tick). */
 const CONTEST_TICKS = 2;
 /** The limit on connections that have not sent a hello. Above it, the oldest is closed. */
 const SILENT_MAX = 64;

@@ -69,7 +69,7 @@ export class LearnerHandler implements LearnerOwner {
   acceptedEpoch = 0;
   /** Last zxid the learner reported in ACKEPOCH. */
   lastZxid = 0;
-  /** Synchronization preserves its history up to this zxid; -1 means only as far as ours goes. */
+  /** The learner's last zxid if a DIFF preserves its whole history; otherwise -1. */
   keptZxid = -1;
   /** Highest proposal it has acknowledged; acknowledgements arrive in zxid order. */
   ackedZxid = -1;

@@ -43,8 +43,9 @@ export function lateness(
 }
 
 /**
- * A synchronizing learner counts for a grace period, or else a reconnecting follower would make its
- * leader step down. A voter that was told to observe acknowledges nothing.
+ * Whether this server and its live followers form a quorum. A synchronizing learner counts for a
+ * grace period, so that a reconnecting follower does not make its leader step down. A voter that
+ * was told to observe does not count, because it acknowledges nothing.
  */
 export function hasLiveQuorum(
   ownSid: number,

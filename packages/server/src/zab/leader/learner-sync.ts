@@ -42,9 +42,9 @@ export class LearnerSync {
   }
 
   /**
-   * Queues the op packet and its data. Returns the kind of synchronization, or null if the learner
-   * was dropped. `search` means that the log files must be searched first: call again in each turn
-   * while `handler.isSearching`. See `planSync` for `processed` and `lastProposed`.
+   * Queues DIFF, TRUNC or SNAP and its data. Returns the kind of synchronization, or null if the
+   * learner was dropped. `search` means that the log files must be searched first: call again in
+   * each turn while `handler.isSearching`. See `planSync` for `processed` and `lastProposed`.
    */
   begin(
     handler: LearnerHandler,

@@ -26,7 +26,7 @@ class ScriptFollower extends ScriptLeaderHost implements ObserverMasterHost {
   }
 }
 
-/** A follower at 2:3, whose ring begins at 1:4. */
+/** A follower at 2:3, whose committed log starts at 1:4. */
 class MasterFixture {
   readonly host = new ScriptFollower();
   readonly master: ObserverMaster;
@@ -59,7 +59,7 @@ class MasterFixture {
     this.packet(link, PacketType.ACKEPOCH, lastZxid, w.toBytes());
   }
 
-  /** An observer in step at `lastZxid`. */
+  /** Connects an observer whose last zxid is `lastZxid`, and synchronizes it. */
   join(lastZxid = START + 3, sid = 4, version = ZABRA_VERSION): ScriptLink {
     const link = this.hello(EPOCH, PacketType.OBSERVERINFO, sid, version);
     this.ackEpoch(link, lastZxid);
@@ -230,7 +230,7 @@ describe('a synchronized observer', () => {
     const fixture = new MasterFixture();
     const link = fixture.join();
     for (let count = 0; count < 4; count++) fixture.after(50);
-    // Without fast failure detection, and with how long it has been silent.
+    // The data is -1 (no fast failure detection), then how long the observer has been silent.
     const pings = ['32', '64', '96', 'c8'].map((ms) => `PING 200000003 ffffffff000000${ms}`);
     assert.deepEqual(link.take(), pings);
     fixture.after(301);

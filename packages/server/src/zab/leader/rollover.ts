@@ -16,7 +16,7 @@ import type { HandOver } from './hand-over.ts';
 const RESERVE_MAX = 2 ** 20;
 /** For short epochs, the reserve is the epoch's size divided by this. */
 const RESERVE_ONE_IN = 4;
-/** With the reserve divided by this left, the leader steps down without a transfer. */
+/** When only 1/N of the reserve is left, the leader steps down without a transfer. */
 const LAST_ONE_IN = 16;
 /** The interval between attempts, in ms. */
 const RETRY_MS = 1000;

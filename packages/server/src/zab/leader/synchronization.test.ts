@@ -26,7 +26,7 @@ interface Row {
   readonly untrusted: string;
 }
 
-/** Ring of the tests: the end of epoch 1, epoch 2 without a transaction, epoch 3. */
+/** The committed log for these tests: the end of epoch 1, an empty epoch 2, and epoch 3. */
 const RING = [z(1, 4), z(1, 5), z(3, 1), z(3, 2)];
 
 const rows: readonly Row[] = [

@@ -16,7 +16,7 @@ import { counterOf, epochOf } from '@zabra/protocol';
 import type { CommittedLog } from '../committed-log.ts';
 import type { SyncKind } from '../zab-host.ts';
 
-/** The op packet has `zxid`. The history follows from index `from`, as PROPOSAL and COMMIT. */
+/** `zxid` goes in the DIFF or TRUNC. History follows from index `from`, as PROPOSAL and COMMIT. */
 export interface SyncPlan {
   /**
    * `LOG` means a DIFF from the log files if they contain the learner's last zxid, and else SNAP.

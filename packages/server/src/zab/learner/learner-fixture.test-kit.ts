@@ -10,7 +10,7 @@ export class LearnerFixture {
   readonly addresses: { host: string; port: number }[] = [{ host: 'leader', port: 2888 }];
   #learner: Learner | null = null;
 
-  /** Made and started at its first use, so that the host can be set up before. */
+  /** Created and started on first use, so that a test can set up the host first. */
   get learner(): Learner {
     if (this.#learner === null) {
       this.#learner = new Learner(this.host, 3, this.addresses);
@@ -38,20 +38,20 @@ export class LearnerFixture {
     this.learner.onPacket(this.link, packetOf(type, zxid, bytes));
   }
 
-  /** Up to FOLLOWERINFO. */
+  /** Runs the handshake until FOLLOWERINFO is sent. */
   connect(): void {
     void this.learner;
     this.learner.onDialed(this.link);
   }
 
-  /** Up to ACKEPOCH. */
+  /** Runs the handshake until ACKEPOCH is sent. */
   discover(epoch = 2): void {
     this.connect();
     this.hear(PacketType.LEADERINFO, makeZxid(epoch, 0), encodeLeaderInfo());
     if (this.learner.phase === 'discovery') this.stored();
   }
 
-  /** Up to ACK(e:0), with the history that `op` begins. */
+  /** Runs the handshake, with an empty DIFF, until ACK(e:0) is sent. */
   synchronise(epoch = 2): void {
     this.discover(epoch);
     this.hear(PacketType.DIFF, this.host.storage.lastLoggedZxid);
@@ -64,7 +64,7 @@ export class LearnerFixture {
     this.stored();
   }
 
-  /** Up to UPTODATE. */
+  /** Runs the handshake until UPTODATE is received. */
   serve(epoch = 2): void {
     this.synchronise(epoch);
     this.hear(PacketType.UPTODATE, -1);

@@ -66,7 +66,7 @@ export class LearnerTraffic {
     }
   }
 
-  /** The others commit without us, while our unsynced entries pile up in memory. */
+  /** With a slow disk, the quorum commits without us while unsynced entries pile up in memory. */
   #whyTooSlow(): Outcome {
     const { storage, limits } = this.#host;
     if (!this.isServing || storage.unsyncedBytes <= 2 * limits.queueRoomBytes()) return null;
@@ -121,7 +121,7 @@ export class LearnerTraffic {
       case PacketType.INFORMANDACTIVATE:
         return this.#onActivation(packet);
       case PacketType.PING:
-        // It may arrive any time after NEWLEADER, and is answered once that is acknowledged (T10).
+        // A PING may arrive any time after NEWLEADER, but is answered only after ACK(e:0) (T10).
         return null;
       default:
         this.#host.log('warn', 'Learner', `Ignored ${packetName(type)} from the leader`);

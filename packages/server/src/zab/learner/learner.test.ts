@@ -188,7 +188,7 @@ test('a learner that reports an empty history does not accept a newer epoch mean
   fixture.learner.onDialed(fixture.link);
   fixture.link.take();
   fixture.host.storage.takeAsked();
-  // To that leader zxid 0 would say that none of its quorum is ahead of it.
+  // Reporting zxid 0 would make the new leader assume that no one in its quorum is ahead of it.
   fixture.hear(PacketType.LEADERINFO, z(3, 0), encodeLeaderInfo());
   assert.match(left(fixture), /epoch changed from 2 to 3/);
   assert.deepEqual(fixture.host.storage.takeAsked(), []);

@@ -55,7 +55,7 @@ export class Learner {
   /** Null until disk and memory are at the point from which the leader's history continues. */
   #traffic: LearnerTraffic | null = null;
   #syncKind: '' | 'DIFF' | 'TRUNC' | 'SNAP' = '';
-  /** The zxid of the op packet. The history that follows must reach it. */
+  /** The zxid of the DIFF, TRUNC or SNAP packet. The history that follows must reach it. */
   #opZxid = -1;
   /** Our history cannot be repaired, so we claim to have none and the leader sends SNAP (T31). */
   #wantsSnapshot: boolean;
