@@ -1,4 +1,4 @@
-/** The console's server over HTTP: what every route refuses, and how edits are checked. */
+/** Tests the console over HTTP: which requests each route refuses, and how edits are checked. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

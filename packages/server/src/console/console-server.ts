@@ -22,12 +22,12 @@ import { Router } from './routes.ts';
 
 export interface ConsoleOptions {
   readonly servers: string;
-  /** The console uses these only to find the members. Visitors get only the TLS settings. */
+  /** Used only to discover the members. Users' sessions inherit only the TLS settings. */
   readonly flags: SessionFlags;
   readonly adminPort: number;
   readonly host: string;
   readonly port: number;
-  /** The address at which visitors open the console. Its path ends with a slash. */
+  /** The URL at which users open the console. Its path ends with a slash. */
   readonly url: URL | null;
   readonly tls: { readonly cert: Buffer; readonly key: Buffer } | null;
   readonly token: string;
@@ -39,7 +39,7 @@ export interface ConsoleOptions {
 export interface RunningConsole {
   readonly port: number;
   readonly routeNames: readonly string[];
-  /** Lets edits in progress finish. */
+  /** Stops the server, letting edits in progress finish. */
   close(): Promise<void>;
 }
 

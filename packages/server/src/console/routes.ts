@@ -29,7 +29,7 @@ export interface Services {
 export interface Call {
   readonly fields: Fields;
   readonly job: Job;
-  /** Identifies the visitor; empty without a login. */
+  /** Identifies the user; empty if not signed in. */
   readonly key: string;
 }
 
@@ -37,7 +37,7 @@ type Reply<Name extends RouteName> = Api[Name][1] extends null ? void : Api[Name
 type Routes<Names extends RouteName, Argument> = {
   readonly [Name in Names]: (call: Argument) => Promise<Reply<Name>>;
 };
-/** These work without a server. */
+/** Routes that work without a ZooKeeper server. */
 type OpenName = 'info' | 'ensemble' | 'sign-in' | 'sign-out';
 type VisitorRoutes = Routes<Exclude<RouteName, OpenName>, Call & { readonly access: Access }>;
 
@@ -50,7 +50,7 @@ const EDITS: readonly string[] = [
   'import',
   'restore',
 ] satisfies RouteName[];
-/** These read a whole subtree, or the whole history. */
+/** Routes that read a whole subtree or the whole history. */
 const LONG: readonly string[] = [
   'search',
   'plan-deletion',

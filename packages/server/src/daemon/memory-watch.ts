@@ -17,7 +17,7 @@ import type { MemorySample } from '../peer/headroom/memory-headroom.ts';
 
 const FAR_MS = 250;
 const NEAR_MS = 25;
-/** A container can be resized while it runs. */
+/** How often the limit is reread, because a container can be resized while it runs. */
 const LIMIT_MS = 5000;
 /** Fractions of the limit. */
 const NEAR_PART = 0.5;
@@ -27,7 +27,7 @@ const CRITICAL_PART = 0.88;
 const CRITICAL_COLLECT_MS = 1000;
 /** Trimming may take at most this fraction of the time. */
 const TRIM_TIME_PART = 1 / 20;
-/** From this limit on, speed is worth some tens of MiB. */
+/** With at least this memory limit, the server spends some tens of MiB to gain speed. */
 const ROOMY_BYTES = 1 << 30;
 /** The kernel's memory for an idle connection, which counts towards a control group's limit. */
 const SOCKET_BYTES = 4096;
@@ -56,7 +56,7 @@ export function watchMemory(configuredBytes: number, server: Watched): void {
   if (hasSpareMemory(configuredBytes)) tradeMemoryForSpeed();
   let limitAtMs = performance.now();
   let collectedAtMs = 0;
-  /** The least that was allocated since the last collection. */
+  /** The low-water mark of allocated bytes since the last collection. */
   let floorBytes = 0;
   let trimAtMs = 0;
   const heapLimitBytes = v8.getHeapStatistics().heap_size_limit;

@@ -35,7 +35,7 @@ async function end(server: Program): Promise<void> {
   assert.equal((await server.ended).code, 143);
 }
 
-/** Resolves when it was turned away, or shortly behind the moment at which it was let in. */
+/** Opens a TCP connection, which the server may then admit or close. */
 async function open(): Promise<net.Socket> {
   const socket = net.connect(port, '127.0.0.1');
   socket.on('error', () => socket.destroy());

@@ -23,7 +23,7 @@ export const PLAIN_LOG: LogOptions = { logFormat: 'log4j', logPlan: DEFAULT_LOG_
 export class ServerLog {
   readonly #console = logConsole();
   readonly #router: LogRouter;
-  /** Null without files, and until they are opened. */
+  /** Null until the log files are opened, or if there are none. */
   #writer: LogWriter | null = null;
   /** Lines for files that are not open yet. */
   readonly #early: Parameters<LogWriter['write']>[] = [];
@@ -36,14 +36,14 @@ export class ServerLog {
     const { stderr } = this.#console;
     const startMs = systemClock.wallMs();
     this.#router = new LogRouter({ plan, format, myid, startMs });
-    // The warnings are logged with all others, but the configuration must not hide its own faults.
+    // If the logging configuration suppresses the warnings about itself, print them to stderr.
     for (const warning of plan.warnings) {
       const isLogged = this.#router.route([note('warn', warning)], startMs).size > 0;
       if (!isLogged) stderr.write(`${safeMessage(warning, false)}\n`);
     }
     if (this.#router.files.length === 0) return;
     process.prependListener('exit', () => {
-      // From here on it waits for its reader instead of dropping lines.
+      // After this flush, stderr blocks on a slow reader instead of dropping lines.
       stderr.flush();
       this.#writer?.flush();
       if (this.#early.length === 0) return;
@@ -75,7 +75,7 @@ export class ServerLog {
     }
   };
 
-  /** False when there is no file. */
+  /** Reopens the log files. Returns false if there are none. */
   reopen(): boolean {
     this.#writer?.reopen();
     return this.#writer !== null;

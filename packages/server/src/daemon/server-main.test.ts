@@ -67,7 +67,7 @@ describe('zabra server', () => {
 });
 
 describe('zabra server, CPU priority', () => {
-  /** What a process of ours has that asks for it: root may, others stay at 0. */
+  /** The niceness that a child gets when it requests -8: -8 for root, 0 for other users. */
   const asked = (): number => {
     const script = 'try { os.setPriority(-8) } catch {} console.log(os.getPriority())';
     return Number(execFileSync(process.execPath, ['-e', script], { encoding: 'utf8' }));
@@ -150,7 +150,7 @@ describe('zabra server, with other arguments', () => {
 
   it('reports digest mismatches in the history', async () => {
     const port = await freePort();
-    // The logs of a server whose snapshots are gone, and with them the first transactions.
+    // A data directory without snapshots, whose logs lack the first transactions.
     fs.cpSync(path.join(GOLDEN, 'derived-no-snapshot'), `${root}/data`, { recursive: true });
     const server = runZabra('server', config(`clientPort=${port}`, 'snapshot.trust.empty=true'));
     await waitForWord(port, 'srvr', /Mode/);
@@ -229,7 +229,7 @@ describe('zabra server, refusing to start', () => {
     await waitForWord(port, 'srvr', /Mode/);
     const holder = path.join(root, 'data/version-2/zabra.holder');
     const other = path.join(holder, '1~0~token~place~9~9~4711~zk-1');
-    // The name changes with each heartbeat.
+    // Retry, because each heartbeat renames the holder's marker file.
     while (!fs.existsSync(other)) {
       for (const name of fs.readdirSync(holder)) {
         fs.rmSync(path.join(holder, name), { force: true });

@@ -123,7 +123,7 @@ async function serve(
       } else stop(SIGNAL_EXIT_BASE + os.constants.signals[signal], signal);
     });
   }
-  // A JVM dumps its threads and keeps running, so operators send this to healthy servers.
+  // On SIGQUIT a JVM dumps its threads and keeps running, so operators send it to healthy servers.
   process.on('SIGQUIT', () => {
     try {
       say(log, 'info', `SIGQUIT: ${server.statusLine()}`);

@@ -43,7 +43,7 @@ type Tail<T extends readonly unknown[]> = T extends readonly [unknown, ...infer 
 interface Extra {
   readonly name: 'AdminServer' | 'metrics';
   readonly place: HttpPlace;
-  /** Throws when its files cannot be used. */
+  /** Creates the HTTP server. Throws if the files that it needs are unusable. */
   readonly make: () => AdminServer | HealthServer;
 }
 
@@ -214,7 +214,7 @@ export class ServerProcess {
     if (elapsedMs <= edge.slowLogWriteMs) return;
     this.#peer.onSlowSync();
     const thread = `SyncThread:${peer.sid}`;
-    // Operators' alerts match this text, the missing blank included.
+    // Operators' alerts match this exact text, including the missing space.
     const message =
       `fsync-ing the write ahead log in ${thread} took ${Math.round(elapsedMs)}ms which will ` +
       'adversely effect operation latency.File size is ' +
@@ -264,7 +264,7 @@ function removeMarkerInTime(
   timer.unref();
 }
 
-/** For a backup command, which lets its observer choose free ports. */
+/** Reports a bound port to the parent backup command, which lets its observer pick free ports. */
 function reportPort(name: 'health' | Extra['name'], port: number): void {
   if (process.env['ZABRA_REPORTS_PORTS'] === '1') process.send?.({ name, port });
 }

@@ -10,7 +10,7 @@ import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 
 const HOST = '127.0.0.1';
-/** Above the ports that go-zookeeper's tests draw for their servers without a look. */
+/** Above the ports that go-zookeeper's tests pick without checking that they are free. */
 const PORT_MIN = 16_100;
 const PORT_MAX = 32_000;
 const TRIES = 1000;
@@ -30,7 +30,7 @@ export async function freePort(): Promise<number> {
   return port as number;
 }
 
-/** The first of as many free ports in a row, for harnesses that count up from one. */
+/** Returns the first of `count` consecutive free ports, for harnesses that take a base port. */
 export async function freePortsInARow(count: number): Promise<number> {
   for (let attempt = 0; attempt < TRIES; attempt++) {
     const first = PORT_MIN + Math.floor(Math.random() * (PORT_MAX - PORT_MIN - count));
@@ -41,7 +41,7 @@ export async function freePortsInARow(count: number): Promise<number> {
   throw new Error(`Cannot find ${count} free ports in a row on loopback`);
 }
 
-/** Whether nobody had been given the port; it is ours from now on. */
+/** Reserves the port for this process. Resolves to false if it is already reserved. */
 function claim(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = createSocket('udp4');

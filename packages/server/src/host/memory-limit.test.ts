@@ -15,7 +15,7 @@ const MEMORY = 'sys/fs/cgroup/memory';
 interface Case {
   readonly why: string;
   readonly files: Readonly<Record<string, string>>;
-  /** Null: that of the machine. */
+  /** The expected limit; null means the machine's memory. */
   readonly mib: number | null;
 }
 

@@ -48,7 +48,7 @@ function* groupDirectories(root: string): Generator<string> {
   for (const line of textOf(path.join(root, 'proc/self/cgroup')).split('\n')) {
     const [, controllers, group] = /^\d+:([^:]*):(.*)$/.exec(line) ?? [];
     if (controllers === undefined || group === undefined) continue;
-    // cgroup v2 has one hierarchy. Alongside v1 it is mounted lower, without this controller.
+    // cgroup v2 has one hierarchy. In hybrid mode it is a subdirectory without a memory controller.
     const isV2 = controllers === '';
     if (!isV2 && !controllers.split(',').includes('memory')) continue;
     const names = group.split('/').filter((part) => part !== '' && part !== '..');
@@ -63,7 +63,7 @@ function textOf(file: string): string {
   return orElse('', () => fs.readFileSync(file, 'utf8'));
 }
 
-/** The rest is needed for code, sockets and kernel buffers. */
+/** The heap's maximum share of the limit. The rest is for code, sockets and kernel buffers. */
 const SHARE_MAX = 0.75;
 const MIB = 1024 * 1024;
 

@@ -18,7 +18,7 @@ type Parts = Iterable<string | Uint8Array> | AsyncIterable<string | Uint8Array>;
 export const PRIVATE_FILE = 0o600;
 export const PRIVATE_DIRECTORY = 0o700;
 
-/** `check` may reject the written file before it replaces another. */
+/** `check` may throw to reject the temporary file before it gets its final name. */
 export async function writeNewFile(
   file: string,
   parts: Parts,
@@ -48,7 +48,7 @@ async function replace(
   writeTo: (target: fs.WriteStream) => Promise<void>,
   check: (written: string) => void,
 ): Promise<void> {
-  // Servers use every file whose name begins like one of theirs.
+  // Add a prefix, because servers use every file whose name begins like a data file's.
   const aside = path.join(path.dirname(file), `.unfinished-${process.pid}-${path.basename(file)}`);
   fs.rmSync(aside, { force: true });
   const fd = fs.openSync(aside, 'wx', PRIVATE_FILE);
@@ -62,7 +62,7 @@ async function replace(
   }
 }
 
-/** Creates it durably if it is missing, for its owner only. An existing one keeps its mode. */
+/** Durably creates a directory that only its owner can access. An existing one keeps its mode. */
 export function makePrivateDirectory(directory: string): void {
   const made = makeDirectory(directory);
   if (made.at(-1) === directory) fs.chmodSync(directory, PRIVATE_DIRECTORY);

@@ -19,7 +19,7 @@ export interface Ended {
   readonly signal: string | null;
 }
 
-/** Whatever a test that failed has left behind would keep the tests from their end. */
+/** Tracked for cleanup: a child left by a failed test would keep the test run from exiting. */
 const running = new Set<ChildProcess>();
 after(() => {
   for (const process of running) process.kill('SIGKILL');
@@ -49,7 +49,7 @@ export class Program {
     });
   }
 
-  /** Waits until the output matches, or fails with what there is. */
+  /** Waits until the output matches. On failure, the error includes the output so far. */
   async until(pattern: RegExp, timeoutMs = 20_000): Promise<void> {
     const deadline = Date.now() + timeoutMs;
     while (!pattern.test(this.out)) {
@@ -73,7 +73,7 @@ export function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-/** Asks until the answer matches. */
+/** Sends the four-letter word repeatedly until the reply matches. */
 export async function waitForWord(
   port: number,
   word: string,

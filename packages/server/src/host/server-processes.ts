@@ -54,7 +54,7 @@ export function serverOfPidFile(file: string, dataDir: string): number | null {
   return other === null || realPath(other) === realPath(dataDir) ? pid : null;
 }
 
-/** Null if it cannot be determined, for example because its zoo.cfg was removed. */
+/** The process's data directory; null if unknown, for example because its zoo.cfg was removed. */
 function dataDirOf(pid: number, words: readonly string[]): string | null {
   return orElse(null, () => {
     const from = fs.readlinkSync(`/proc/${pid}/cwd`);

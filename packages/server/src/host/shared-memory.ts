@@ -28,7 +28,7 @@ export async function guardSharedMemory(): Promise<void> {
   const ownBytes = 1024 * numberIn('/proc/self/status', /^RssAnon:\s*(\d+)/m);
   if (usedBytes(group) - ownBytes < group.limitBytes * SHARED_PART) return;
   v8.setFlagsFromString('--optimize-for-size');
-  // If the check comes too late, the kernel should prefer this process.
+  // If the check comes too late, the OOM killer should pick this process.
   orElse(undefined, () => fs.writeFileSync('/proc/self/oom_score_adj', '1000'));
   check(group);
   const worker = new Worker(new URL(import.meta.url), {
@@ -39,7 +39,7 @@ export async function guardSharedMemory(): Promise<void> {
   worker.unref();
 }
 
-/** Returns the free bytes, or kills the process. A thread cannot make it exit in another way. */
+/** Returns the free bytes. If too few, kills the process, since a worker cannot make it exit. */
 function check(group: MemoryGroup): number {
   const freeBytes = group.limitBytes - usedBytes(group);
   if (freeBytes >= FREE_BYTES_MIN) return freeBytes;

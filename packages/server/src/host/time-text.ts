@@ -6,8 +6,8 @@ const CLOCK = /(\d\d:\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)? ?(Z|[+-]\d\d(?::?\d\d)?
 const TIME = new RegExp(`^(?:${DATE.source})?(?:${CLOCK.source})?$`, 'i');
 
 /**
- * ISO 8601, in ms since 1970. A time without a date is today's, and one without an offset is local.
- * A string says why the text does not name exactly one instant.
+ * Parses ISO 8601 to ms since 1970. The date defaults to today, and the offset to local time.
+ * Returns an error message if the text does not identify exactly one instant.
  */
 export function parseTime(text: string, nowMs: number): number | string {
   const [, date, minute, second = '00', fraction = '', zone] = TIME.exec(text) ?? [];
@@ -18,7 +18,7 @@ export function parseTime(text: string, nowMs: number): number | string {
   const ms = fraction.padEnd(3, '0').slice(0, 3);
   const wall = `${date ?? today}T${minute ?? '00:00'}:${second}.${ms}Z`;
   const wallMs = Date.parse(wall);
-  // Date.parse takes 30 February for a day in March.
+  // Date.parse silently turns 30 February into a day in March.
   if (Number.isNaN(wallMs) || new Date(wallMs).toISOString() !== wall) {
     return 'there is no such date or time';
   }

@@ -39,7 +39,7 @@ function makeOutput(id: number, lane: 'client' | 'link'): Output {
   };
 }
 
-/** Writes down what it hears; `onInput` is what a test lets it do about it. */
+/** Records its inputs. A test can react to them by setting `onInput`. */
 export class FakeMachine implements Machine {
   readonly ready = new Ready();
   readonly heard: Heard[] = [];
@@ -221,7 +221,7 @@ export function makeWorld(network: NetworkOptions = BARE): World {
   return world;
 }
 
-/** Ends every world of a test. */
+/** Stops all event loops that the test has started. */
 export async function endWorlds(): Promise<void> {
   for (const { loop, exits } of worlds) {
     loop.stop();

@@ -17,7 +17,7 @@ describe('Loop', () => {
     const world = await makeWorld().listen();
     await world.machine.until(() => true);
     const wantedTurns = world.machine.turnCount + 15;
-    // A machine without a moment for us holds up a timer of our own as long as the loop's.
+    // Compare with a reference timer, which a busy machine delays as much as the loop's timer.
     let beats = 0;
     const timer = setInterval(() => beats++, 20);
     const startMs = performance.now();
@@ -101,7 +101,7 @@ describe('Loop, listeners', () => {
     assert.equal(failed.id, port);
     const other = await makeWorld().listen('election');
     await other.machine.until(() => {
-      // Port 0 was asked for, so 0 names the listener.
+      // A listener is identified by its requested port, which was 0.
       other.machine.ready.listens.push({
         kind: 'election',
         host: '127.0.0.1',

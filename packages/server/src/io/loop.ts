@@ -31,7 +31,7 @@ import { Network, type NetworkEvents, type NetworkOptions } from './net/net.ts';
 
 /** Longest time between two turns. */
 const TURN_INTERVAL_MS = 20;
-/** After this time in one turn, the other members are warned. */
+/** Once a turn has run this long, the other members are warned. */
 const SLOW_TURN_MS = 300;
 /** How long shutdown waits for pending output to be sent. */
 const EXIT_FLUSH_MS = 1000;
@@ -203,7 +203,7 @@ export class Loop implements NetworkEvents {
     }
   };
 
-  /** The disk never waits for the end of a turn. */
+  /** Submits disk requests immediately, without waiting for the end of the turn. */
   #feedDisk(): void {
     this.#machine.flushLog();
     this.#submit();
@@ -225,7 +225,7 @@ export class Loop implements NetworkEvents {
     for (const dial of ready.dials) this.#network.dial(dial);
     for (const listen of ready.listens) this.#network.listen(listen);
     for (const host of ready.lookups) this.#network.lookUp(host);
-    // Heartbeats and commits do not wait for the replies of thousands of clients.
+    // Flush links first, so that heartbeats and commits do not wait for thousands of replies.
     this.#flush('link');
     this.#flush('client');
     if (ready.events.length > 0) this.#parts.onEvents(ready.events);

@@ -10,7 +10,7 @@ import fs from 'node:fs/promises';
 
 /** The number of buffers that one read fills. At most twice as many are held. */
 const BATCH_COUNT = 16;
-/** A tree that has taken fewer buffers is too small to gain anything. */
+/** The reserve starts after this many allocations, because a smaller tree would not benefit. */
 const TAKEN_COUNT_MIN = 128;
 
 export class PageReserve {

@@ -23,7 +23,7 @@ export class BaseLoader {
   readonly #reader: DiskReader;
   readonly #sink: RecoverySink;
   readonly #log: (level: LogLevel, message: string) => void;
-  /** Snapshots from this zxid on were written by us. */
+  /** Snapshots from this zxid on were written by Zabra. */
   readonly #ownSinceZxid: number;
   /** The snapshots not yet tried, newest first. */
   readonly #untried: NamedFile[];
@@ -61,7 +61,7 @@ export class BaseLoader {
     if (result !== 'loaded') return 'more';
     const digest = snapshot.tail?.digest ?? null;
     this.#sink.installBody(zxid, exactFrom(zxid, digest));
-    // Whichever server wrote it, a tree with an earlier zxid's digest is that earlier state.
+    // If the tree matches the stored digest, the digest's zxid is reliable whoever wrote the file.
     const isTrusted = zxid >= this.#ownSinceZxid || this.#hasDigest(digest);
     const misnamed = whyMisnamed(zxid, isTrusted ? digest : null, snapshot.headerZxid);
     if (misnamed !== null) {

@@ -12,22 +12,22 @@ import { MemoryDisk } from './memory-disk.test-kit.ts';
 import { readWatermark } from './watermark.ts';
 
 const FATES_PER_CRASH = 5;
-/** Of these: the process is killed first, and the power goes when its successor has recovered. */
+/** How many of those runs kill the process first, and cut the power after the next recovery. */
 const KILLED_FATES = 2;
 const SEEDS_PER_RECOVERY = 80;
 const OPTIONS: HostOptions = { preAllocBytes: 4096, snapCount: 24 };
 
-/** A history of which a prefix may come back. */
+/** A history of which recovery may return a prefix. */
 interface Possible {
   entries: string[];
-  /** How long it is at least. */
+  /** The minimum length of the recovered prefix. */
   floor: number;
   isExact: boolean;
-  /** What the host saw acknowledged counts as well. */
+  /** Whether the prefix must also include every entry that was acknowledged to the host. */
   countsAcks: boolean;
 }
 
-/** What a scenario leaves for the judgement. */
+/** The expectations that a scenario records for the check after the crash. */
 interface Story {
   readonly possible: Possible[];
   acceptedFloor: number;
@@ -36,7 +36,7 @@ interface Story {
 
 type Scenario = (host: Host, story: Story) => void;
 
-/** The only possible history at first: what is appended. */
+/** Initially, the only possible history consists of the entries that the host appends. */
 function newStory(host: Host): Story {
   return {
     possible: [{ entries: host.appended, floor: 0, isExact: false, countsAcks: true }],
@@ -108,7 +108,7 @@ const install: Scenario = (host, story) => {
   whole.floor = whole.entries.length;
   const received = new Ledger();
   received.entries = Array.from({ length: 200 }, (_, index) => `${index}:1`);
-  // What is appended from now on follows the received history.
+  // Entries appended from now on follow the received history.
   const after = [...received.entries];
   story.possible.push({
     entries: after,
@@ -151,7 +151,7 @@ const scenarios: [string, Scenario][] = [
   ['settle and recover in one process', recoverAndCut],
 ];
 
-/** Runs the scenario until the crash; false: it came to its end before. */
+/** Runs the scenario until the crash. Returns false if it finished without crashing. */
 function runUntilCrash(host: Host, story: Story, scenario: Scenario): boolean {
   try {
     scenario(host, story);
@@ -195,8 +195,8 @@ function crashAt(scenario: Scenario, request: number, fate: number, kill: boolea
 }
 
 /**
- * What a process reads back at its start it will vote with, although the one before it may never
- * have synced it: once recovered, it survives the power too.
+ * Checks that the recovered state survives a power cut. A server votes with the state that it reads
+ * at startup, even if the previous process never synced it.
  */
 function votesAreDurable(disk: MemoryDisk, host: Host, prng: Prng, about: string): void {
   const { acceptedEpoch, currentEpoch } = host.storage;
@@ -210,7 +210,7 @@ function votesAreDurable(disk: MemoryDisk, host: Host, prng: Prng, about: string
   );
 }
 
-/** The survivor appends on, and its successor finds that too. */
+/** Checks that the recovered host can append, and that the next recovery finds those entries. */
 function goOn(disk: MemoryDisk, host: Host, about: string): void {
   const isFirst = host.storage.lastLoggedZxid === 0;
   if (isFirst) host.storage.storeAcceptedEpoch(Math.max(1, host.storage.acceptedEpoch));
@@ -238,7 +238,7 @@ for (const [name, scenario] of scenarios) {
   });
 }
 
-/** Recovers, but the power goes at one of the first requests of it. */
+/** Starts a recovery, and cuts the power at one of its first disk requests. */
 function recoverInterrupted(disk: MemoryDisk, prng: Prng, about: string): void {
   const host = new Host(disk, { ...OPTIONS, seed: prng.below(1000) });
   host.crashAtRequest = disk.submittedCount + 1 + prng.below(10);
@@ -249,7 +249,7 @@ function recoverInterrupted(disk: MemoryDisk, prng: Prng, about: string): void {
   }
   const mark = readWatermark(disk);
   disk.cutPower(prng);
-  // Once a log file that it names has come into being, some claim is always made.
+  // Once the log file named in the watermark exists, a readable watermark must always survive.
   const { segmentZxid = -1, syncedZxid = -1 } = mark ?? {};
   const hasSegment = segmentZxid >= 0 && syncedZxid >= segmentZxid;
   if (hasSegment) assert.notEqual(readWatermark(disk), null, about);

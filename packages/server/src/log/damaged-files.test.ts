@@ -22,11 +22,11 @@ interface Row {
   readonly what: string;
   readonly directory: DiskDirectory;
   readonly find: (disk: MemoryDisk) => readonly string[];
-  /** Part of the refusal where we wrote the log; null: all of the history is served. */
+  /** Part of the expected error for a Zabra log; null if the whole history must be recovered. */
   readonly ours: string | null;
-  /** The same without our side files, as in a directory of Apache's. */
+  /** Like `ours`, for a directory without Zabra's metadata files, as Apache writes it. */
   readonly apache?: string;
-  /** Entries that nobody can miss there when the file is gone without a trace. */
+  /** The number of entries lost undetectably if the file is missing from an Apache directory. */
   readonly unseen?: number;
 }
 

@@ -28,18 +28,18 @@ test('an epoch file contains a number and at most a line ending', () => {
   }
 });
 
-/** The last zxid is of epoch 5. */
+/** The epoch of the last zxid. */
 const LAST = 5;
 const LEAPT = LAST + EPOCH_LEAP;
 type Row = readonly [string, number | null | '', number | null | '', number | null, string | null];
 
-// Files: null is missing, '' is empty. Then the bound of the watermark, and what comes out.
+// Columns: name, both epoch files (null: missing, '': empty), watermark's bound, expected result.
 const ROWS: readonly Row[] = [
   ['both as they should be', 6, 5, 6, '6 5'],
   ['a crash between history and file', 6, 4, 6, '6 5'],
   ['the same in the epoch that was accepted last', 5, 4, 5, '5 5'],
   ['accepted below current, both possible', 5, 6, 6, null],
-  // A server alone that becomes a member, and snapshots and logs that were copied here.
+  // As when a standalone server becomes a member, or snapshots and logs were copied here.
   ['neither there', null, null, null, '5 5'],
   ['neither there, and the watermark knows of a later one', null, null, 6, '6 5'],
   ['neither there, and the watermark knows of several', null, null, 7, null],

@@ -25,7 +25,7 @@ const FILE_BYTES_MAX = 64;
  */
 export const EPOCH_LEAP = 1024;
 
-/** More elections than a member can have seen under Apache since it last ran Zabra. */
+/** An upper bound on the elections a member can have seen under Apache since it last ran Zabra. */
 const INTERLUDE_EPOCHS_MAX = 65_536;
 
 export interface Epochs {
@@ -54,7 +54,7 @@ export function readEpochs(reader: DiskReader): Epochs {
 
 /**
  * Determines the epochs from the last zxid and the upper bound of accepted epochs (null if
- * unknown). The caller writes those that changed. A string is the reason why the server must not
+ * unknown). The caller writes those that changed. Returns an error message if the server must not
  * start.
  */
 export function settleEpochs(
@@ -85,7 +85,7 @@ export function settleEpochs(
   return `Cannot determine the current epoch: ${why}. The epoch is known to be ${range}`;
 }
 
-/** The whole ensemble would adopt an absurd acceptedEpoch, and could then run out of epochs. */
+/** Rejects an absurd acceptedEpoch, which the ensemble would adopt and then run out of epochs. */
 export function plausibleEpochs(found: Epochs, acceptedMax: number): Epochs {
   const { accepted, current } = found;
   const knownMax = Math.max(acceptedMax, current ?? 0);

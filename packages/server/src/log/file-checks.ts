@@ -79,7 +79,7 @@ export class SnapshotFileCheck implements FileCheck {
 }
 
 export interface LogExpectation {
-  /** Zabra wrote the file, so it ends with a complete entry. Apache's may end torn. */
+  /** Whether Zabra wrote the file. Only Apache's files may end with a torn entry. */
   readonly isOwn: boolean;
   /** The file is still being written after this zxid; Infinity if it is complete. */
   readonly untilZxid: number;
@@ -198,8 +198,8 @@ export class LogFileCheck implements FileCheck {
 }
 
 /**
- * Why an intact Zabra log file does not cover the range from its name to the next file. This
- * detects truncation at an entry boundary, another file's content, and a missing file.
+ * Checks that an intact Zabra log file covers all zxids up to the next file; returns the fault or
+ * null. Detects truncation at an entry boundary, another file's content, and a missing file.
  */
 export function whyOutOfPlace(
   reader: DiskReader,

@@ -42,19 +42,19 @@ test('Storage does not guess the meaning of an ambiguous TRUNC', () => {
   for (const zxid of [ZXID_NONE, makeZxid(3, 2), makeZxid(9, 0)]) {
     assert.equal(host.storage.truncate(zxid), 'impossible', String(zxid));
   }
-  // Within the range, but no entry of this log.
+  // This zxid is within the log's range, but the log has no such entry.
   assert.equal(host.storage.truncate(makeZxid(2, 3)), 'started');
   host.settle();
   assert.deepEqual(host.truncations, [false]);
   assert.deepEqual(restarted(disk).ledger.entries, host.appended);
-  // The mark of an epoch is no entry: all above it goes.
+  // An epoch mark (counter 0) needs no matching entry: everything after it is removed.
   assert.equal(host.storage.truncate(makeZxid(3, 0)), 'started');
   host.settle();
   assert.deepEqual(host.truncations, [false, true]);
   assert.deepEqual(restarted(disk).ledger.entries, host.appended.slice(0, 5));
 });
 
-/** A host with a purge and a log file that is being created under way. */
+/** Returns a host with both a purge and the creation of a log file in flight. */
 function busy(disk: MemoryDisk): Host {
   const host = started(disk, { snapCount: 8 });
   for (let round = 0; round < 60; round++) {

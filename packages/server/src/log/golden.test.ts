@@ -42,7 +42,7 @@ const sets = fs
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name);
 
-/** Sets whose outcome on the newer server differs; their `recovered` is the older server's. */
+/** Reads a data set's expected outcome. `recovered` is from Apache 3.8.0; 3.9.5 may differ. */
 function read(name: string): Expected {
   return JSON.parse(fs.readFileSync(path.join(ROOT, name, 'expected.json'), 'utf8'));
 }
@@ -51,7 +51,7 @@ function diskOf(name: string): MemoryDisk {
   const snap = path.join(ROOT, name, 'version-2');
   const log = path.join(ROOT, name, 'datalog', 'version-2');
   if (fs.existsSync(log)) return MemoryDisk.fromDirectories(log, snap);
-  // One directory in the set: the test disk has two, which nobody can tell apart by content.
+  // The data set has a single directory, so split its files between the test disk's two.
   const disk = MemoryDisk.fromDirectories(snap, snap);
   for (const file of disk.list('log')) if (!file.startsWith('log.')) disk.delete('log', file);
   for (const file of disk.list('snap')) if (file.startsWith('log.')) disk.delete('snap', file);
@@ -154,7 +154,7 @@ for (const name of sets) {
         if (Number.parseInt(other.split('.')[1] as string, 16) > zxid) disk.delete('snap', other);
       }
       const { state, failure } = recover(disk, {}, 1 + (zxid % 50));
-      // The damaged snapshot is of no use, and so is one whose log was taken away.
+      // Recovery cannot use a damaged snapshot, or one whose log was removed.
       if (failure !== null && name.startsWith('derived')) continue;
       assert.equal(failure, null, last);
       assert.equal(state.zxid, all.zxid);
@@ -194,7 +194,7 @@ test('derived-no-snapshot is replayed from an empty state when configured so', (
   assert.equal(host.storage.wantsSnapshot(), true);
 });
 
-/** What a sink is told of its base. */
+/** Records the zxids that recovery passes to the sink for the base snapshot. */
 class ExactSink extends MiniState {
   readonly told: number[] = [];
 
@@ -253,7 +253,7 @@ test('Storage appends to a directory written by Apache, and tracks which entries
   assert.equal(next.failure, null);
   assert.equal(next.state.zxid, lastLoggedZxid + 2);
   assert.equal(next.host.storage.ownSinceZxid, lastLoggedZxid + 1);
-  // It can be replaced as a whole.
+  // Installing a snapshot can still replace the whole history.
   const received = new Ledger();
   next.host.await(next.host.storage.settle());
   const token = next.host.storage.installSnapshot(received.stream(), lastLoggedZxid + 9, null);

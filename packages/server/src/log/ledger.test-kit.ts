@@ -26,7 +26,7 @@ export class Ledger implements RecoverySink {
   txnError: string | null = null;
   readonly digest = { hi: 0, lo: 0 };
   baseZxid = -1;
-  /** How often a fresh state was wanted. */
+  /** How many times the state was reset. */
   beginCount = 0;
   #body = new Uint8Array(0);
 
@@ -72,7 +72,7 @@ export function entryOf(buffer: Uint8Array, start: number, end: number): string 
   return `${zxid}:${crc32(buffer, start, end)}`;
 }
 
-/** Hands out its body a few bytes at a time. */
+/** Streams a snapshot body a few bytes at a time. */
 class LedgerStream implements BodyStream {
   readonly #bytes: Uint8Array;
   #position = 0;
@@ -100,7 +100,7 @@ class LedgerStream implements BodyStream {
   }
 }
 
-/** A transaction that any log takes: an error with some bytes behind it. */
+/** Builds a transaction that is valid in any log: an error, followed by `extraBytes` of filler. */
 export function makeTxn(zxid: number, extraBytes: number, seed = 0): Uint8Array {
   const w = new JuteWriter();
   const type = OpCode.error;
@@ -133,11 +133,11 @@ export interface HostOptions extends Partial<Omit<StorageOptions, 'listener'>> {
   readonly seed?: number;
 }
 
-/** Thrown out of a scenario when the request it was to crash at is under way. */
+/** Thrown to abort a scenario once the request chosen for the crash is in flight. */
 export class Crashed extends Error {}
 
 export class Host implements StorageListener {
-  /** Of the ledgers that recovery fills; 0: digests are off. */
+  /** The digest of the ledgers that recovery fills; 0 means that digests are off. */
   digest = { hi: 0, lo: 0 };
   readonly disk: MemoryDisk;
   readonly storage: Storage;
@@ -148,9 +148,9 @@ export class Host implements StorageListener {
   readonly stored = new Set<number>();
   readonly truncations: boolean[] = [];
   readonly messages: string[] = [];
-  /** Requests after whose submission the scenario stops; 0: never. */
+  /** The scenario crashes once this many requests have been submitted; 0 means never. */
   crashAtRequest = 0;
-  /** Entries whose sync was reported. */
+  /** The number of entries that were reported as synced. */
   ackedCount = 0;
   #baseCount = 0;
 
@@ -178,7 +178,7 @@ export class Host implements StorageListener {
     this.truncations.push(done);
   }
 
-  /** Recovers to the end, in slices; returns the failure's message or null. */
+  /** Runs recovery to completion, in steps. Returns the error message, or null. */
   recover(bytesMax = 700): string | null {
     this.ledger = new Ledger();
     Object.assign(this.ledger.digest, this.digest);
@@ -211,7 +211,7 @@ export class Host implements StorageListener {
     this.appended.push(text);
   }
 
-  /** One turn; true: another one is wanted at once. */
+  /** Runs one turn. Returns true if another is needed immediately. */
   turn(): boolean {
     if (this.storage.wantsSnapshot()) this.snapshot();
     const isMoreWanted = this.storage.stepWork(100);
@@ -220,7 +220,7 @@ export class Host implements StorageListener {
   }
 
   snapshot(digest: Host['digest'] | null = { hi: 0, lo: 1 }): boolean {
-    // Only what is synced is committed here, and only that may be in a snapshot.
+    // In these tests only synced entries count as committed, so only they may be in a snapshot.
     const { syncedZxid } = this.storage;
     const committed = this.ledger.entries.length + this.#countAfterBase(syncedZxid);
     const ledger = new Ledger();
@@ -228,7 +228,7 @@ export class Host implements StorageListener {
     return this.storage.startSnapshot(ledger.stream(), Math.max(0, syncedZxid), digest);
   }
 
-  /** Turns and completions until nothing is left to do. */
+  /** Runs turns and completes disk requests until no work is left. */
   settle(): void {
     for (let idle = 0; idle < 3; ) {
       const isMoreWanted = this.turn();
@@ -237,7 +237,7 @@ export class Host implements StorageListener {
     }
   }
 
-  /** Runs until the token is reported. */
+  /** Runs until the operation with this token has completed. */
   await(token: number): void {
     for (let turns = 0; !this.stored.has(token); turns++) {
       assert.ok(turns < 10_000, 'the token never comes');

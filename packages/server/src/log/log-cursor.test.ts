@@ -21,7 +21,7 @@ const z = makeZxid;
 /** Each entry has a file of its own. */
 const ROLLING: HostOptions = { txnLogSizeLimitBytes: 1, preAllocBytes: 0 };
 
-/** So many entries, one after another. */
+/** Appends `count` entries, one at a time. */
 function write(host: Host, count: number): void {
   for (let index = 0; index < count; index++) {
     appendMany(host, 1);
@@ -29,7 +29,7 @@ function write(host: Host, count: number): void {
   }
 }
 
-/** What the cursor gives up to and with `until`; waits for the disk whenever it has to. */
+/** Reads the entries up to and including `until`, waiting for the disk as needed. */
 function drain(host: Host, cursor: LogCursor, until: number): string[] {
   const found: string[] = [];
   for (let turns = 0; turns < 10_000; turns++) {
@@ -49,7 +49,7 @@ function open(host: Host, after: number, until = host.storage.syncedZxid): LogCu
   return cursor;
 }
 
-/** Opens, and waits until it is known whether the zxid is there. */
+/** Opens a cursor, and waits until its search for the zxid has finished. */
 function search(host: Host, after: number, until = host.storage.syncedZxid): LogCursor {
   const cursor = open(host, after, until);
   while (cursor.state === 'searching') assert.ok(host.completeOne(), 'it waits for nothing');
@@ -82,7 +82,7 @@ test('LogCursor accepts the start of an epoch as a position, but no missing zxid
     [z(2, 0), 'found', 2],
     [z(3, 0), 'found', 2],
     [z(3, 1), 'found', 1],
-    // Tails that another leader never committed, and a history of another ensemble.
+    // Zxids from another leader's uncommitted tail, or from another ensemble's history.
     [z(1, 5), 'absent', 0],
     [z(2, 3), 'absent', 0],
   ];
@@ -92,7 +92,7 @@ test('LogCursor accepts the start of an epoch as a position, but no missing zxid
     assert.equal(drain(host, cursor, last).length, count);
     cursor.close();
   }
-  // Older than all files, by more than one.
+  // This zxid is older than all log files, and does not directly precede the first entry.
   assert.equal(host.storage.openHistory(z(0, 7), last), null);
 });
 
@@ -136,7 +136,7 @@ test('LogCursor ignores an end of file that it read before the log grew', () => 
     const host = started(new MemoryDisk(), { preAllocBytes });
     write(host, 3);
     const cursor = search(host, z(1, 1));
-    // The window has all that there was, and the file goes on.
+    // The cursor has buffered the whole file; now the file grows.
     write(host, 5);
     assert.ok(cursor.reach(z(1, 8)));
     assert.deepEqual(drain(host, cursor, z(1, 8)), host.appended.slice(1));
@@ -144,7 +144,7 @@ test('LogCursor ignores an end of file that it read before the log grew', () => 
 });
 
 test('LogCursor finds the end of a file only after the last write to it', () => {
-  // The next file begins an epoch: a missing end would look like a whole history.
+  // The next file begins an epoch, so the zxids would not reveal entries missed before it.
   for (const preAllocBytes of [0, 8192]) {
     const host = started(new MemoryDisk(), { preAllocBytes, txnLogSizeLimitBytes: 20_000 });
     write(host, 3);
@@ -260,7 +260,7 @@ test('Storage does not purge a log file that is being read, or any later one', (
     names.filter((name) => name !== 'log.100000001'),
   );
   assert.deepEqual(drain(host, cursor, z(1, 12)), host.appended.slice(1));
-  // It has come to the last file: older ones may go.
+  // The cursor has reached the last file, so older ones may be purged.
   host.storage.purge(3);
   host.settle();
   assert.ok(!host.disk.list('log').includes('log.100000001'));

@@ -24,7 +24,7 @@ import {
 import { READ_BYTES_MAX } from './segment-reader.ts';
 import { listSegments, type NamedFile } from './survey.ts';
 
-/** The size of a window. It is larger only for an entry that does not fit. */
+/** The size of the read buffer (the window). It grows only for an entry that does not fit. */
 const WINDOW_BYTES = 256 * 1024;
 
 /** `absent`: the log is intact as far as it was read, but does not contain the zxid. */
@@ -214,7 +214,7 @@ export class LogCursor {
     return false;
   }
 
-  /** Without a link, nothing shows that the previous file was the last one of its epoch. */
+  /** Describes a gap, or null. Without a link, a file may be missing before a new epoch. */
   #gapBefore(zxid: number): string | null {
     const gap = whyDiscontinuous(this.#lastZxid, zxid, this.#link ?? ZXID_NONE);
     const isUnproven = this.#link === ZXID_NONE && zxid !== this.#lastZxid + 1;

@@ -29,7 +29,7 @@ function write(host: Host, count: number): void {
   }
 }
 
-/** The oldest zxid of epoch 1 behind which the log serves, up to what is synced; null: none. */
+/** The lowest counter in epoch 1 after which the log can supply all synced entries, or null. */
 function oldestServed(host: Host): number | null {
   const until = host.storage.syncedZxid;
   for (let after = z(1, 0); after < until; after++) {
@@ -61,7 +61,7 @@ test('LogHistory limits the files after the first to a fraction of the snapshot 
     [-1, null],
     [-0.01, null],
     [0, 0],
-    // Smaller than the smallest part that makes a byte: no limit, as in Apache.
+    // A limit below one byte rounds down to 0, which means unlimited, as in Apache.
     [0.5 / snapshotBytes, 0],
     [(fileBytes - 1) / snapshotBytes, 5],
     [(fileBytes + 0.5) / snapshotBytes, 4],
@@ -70,7 +70,7 @@ test('LogHistory limits the files after the first to a fraction of the snapshot 
   ];
   for (const [snapshotSizeFactor, wanted] of rows) {
     const host = restarted(disk, { ...ROLLING, snapshotSizeFactor });
-    // A file is open, and full behind its first entry in this process.
+    // Each log file reached its size limit after its first entry.
     assert.equal(oldestServed(host), wanted, `${snapshotSizeFactor}`);
   }
 });
@@ -80,7 +80,7 @@ test('LogHistory counts the padding of files', () => {
   const first = started(disk, { txnLogSizeLimitBytes: 1, preAllocBytes: 65_536 });
   write(first, 6);
   const host = restarted(disk, { snapshotSizeFactor: 1 });
-  // The snapshot is one of nothing.
+  // The snapshot is of the empty state, so the size limit is tiny.
   assert.equal(oldestServed(host), 5);
 });
 
@@ -89,12 +89,12 @@ test('LogHistory uses no file that Apache wrote', () => {
   const apache = started(disk, ROLLING);
   write(apache, 4);
   assert.equal(oldestServed(apache), 0);
-  // Without our side files, a directory is one of Apache's.
+  // Without Zabra's metadata files, the directory looks as if Apache wrote it.
   disk.delete('log', 'zabra.watermark');
   const host = restarted(disk, ROLLING);
   assert.equal(oldestServed(host), null);
   write(host, 3);
-  // Our own begin with the next transaction; whoever has all before it needs nothing else.
+  // Zabra's files begin at transaction 5, which suffices for a learner that has the first four.
   assert.equal(oldestServed(host), 4);
 });
 
@@ -114,8 +114,8 @@ test('LogHistory starts over after Apache has appended to the Zabra log', () => 
 });
 
 /**
- * The log ends with the fourth transaction, and a snapshot holds nine: as if a server that leaves
- * its old log in place had received the state of another.
+ * Creates a log with four transactions and a snapshot with nine, as if the server had received a
+ * snapshot from another server and kept its old log.
  */
 function withSnapshotBeyond(disk: MemoryDisk): void {
   write(started(disk, ROLLING), 4);

@@ -24,7 +24,7 @@ interface MarkOptions {
   readonly isLogDirectorySeparate: boolean;
 }
 
-/** The two marks that each new log file rewrites. */
+/** Maintains the two marker files that are rewritten for each new log file. */
 export class LogMarks {
   readonly #port: DiskPort;
   readonly #options: MarkOptions;

@@ -9,7 +9,7 @@ import type { DiskDirectory, DiskReader } from './disk.ts';
 /** EUCLEAN, which ext4 and XFS return for corrupt metadata, has no name in Node. */
 const MEDIA_ERROR = /\b(?:EIO|EBADMSG|EILSEQ|ENODATA|EUCLEAN|Unknown system error -(?:74|117))\b/;
 const BLOCK_BYTES = 4096;
-/** Unlike zeros, it cannot be mistaken for the end of a log or for a torn write. */
+/** The fill byte. Unlike zero, it cannot be mistaken for the end of a log or for a torn write. */
 const POISON = 0xff;
 
 export function isMediaError(message: string): boolean {

@@ -28,9 +28,9 @@ export class MemoryDisk implements DiskReader {
   readonly #preallocates: boolean;
   /** Kinds and names of all requests that were carried out, for assertions. */
   readonly done: string[] = [];
-  /** Names of requests submitted so far. */
+  /** The number of requests submitted so far. */
   submittedCount = 0;
-  /** Names of files that it does not give back. */
+  /** The names of files whose reads fail with EIO. */
   readonly unreadable = new Set<string>();
 
   /** Receives every request that `complete` carries out. */
@@ -44,7 +44,7 @@ export class MemoryDisk implements DiskReader {
     this.#preallocates = preallocates;
   }
 
-  /** Everything in the directories becomes durable content; null: the directory stays empty. */
+  /** Loads real directories as durable contents. A null path leaves that directory empty. */
   static fromDirectories(logPath: string | null, snapPath: string | null): MemoryDisk {
     const disk = new MemoryDisk();
     const paths: [DiskDirectory, string | null][] = [
@@ -70,7 +70,7 @@ export class MemoryDisk implements DiskReader {
     return other;
   }
 
-  /** The memory of all files. */
+  /** The memory that all files occupy. */
   get heldBytes(): number {
     const files = Object.values(this.#channels).flatMap(({ names }) => [...names.files.values()]);
     return files.reduce((sum, { heldBytes }) => sum + heldBytes, 0);
@@ -87,7 +87,7 @@ export class MemoryDisk implements DiskReader {
     this.#channels[directory].names.drop(name);
   }
 
-  /** A copy, to be changed and put back. */
+  /** Returns a copy of the file's contents, which a test can modify and write back. */
   bytes(directory: DiskDirectory, name: string): Uint8Array {
     const file = this.#channels[directory].names.files.get(name);
     assert.ok(file !== undefined, `no file "${name}"`);
@@ -117,7 +117,7 @@ export class MemoryDisk implements DiskReader {
     return this.#channels.log.queue.length + this.#channels.snap.queue.length;
   }
 
-  /** Carries out the next request of one of the directories; its token, or 0 when none waits. */
+  /** Executes the next request of a random directory. Returns its token, or 0 if none is queued. */
   completeOne(prng: Prng): number {
     const busy = [this.#channels.log, this.#channels.snap].filter(({ queue }) => queue.length > 0);
     if (busy.length === 0) return 0;
@@ -167,7 +167,7 @@ export class MemoryDisk implements DiskReader {
     for (const step of steps) take(this.#channels[directory].names, step);
   }
 
-  /** The power goes while the requests are under way. */
+  /** Simulates a power failure while requests are in flight. */
   cutPower(prng: Prng): void {
     this.killProcess(prng);
     const counts = { sectorsKept: 0, sectorsLost: 0, sectorsTorn: 0 };
@@ -175,8 +175,8 @@ export class MemoryDisk implements DiskReader {
   }
 
   /**
-   * The process goes: what the system was told stays. Some requests were carried out and nobody has
-   * heard of it any more, the next one in part.
+   * Simulates a process kill, which leaves the page cache intact. Some queued requests are executed
+   * without reporting their completion, and the next one is executed partially.
    */
   killProcess(prng: Prng): void {
     for (const channel of Object.values(this.#channels)) {

@@ -46,13 +46,13 @@ export interface MiniNode {
 
 export class MiniState implements RecoverySink {
   nodes = new Map<string, MiniNode>();
-  /** Timeout by id in hex. */
+  /** Session timeouts, by hexadecimal session ID. */
   sessions = new Map<string, number>();
   zxid = 0;
   ended = false;
   error: string | null = null;
   txnError: string | null = null;
-  /** Digests of entries behind the base that did not match, and that did. */
+  /** How many entries after the base snapshot had a wrong digest, and how many a correct one. */
   digestMismatches = 0;
   digestMatches = 0;
   #body = new Uint8Array(0);
@@ -102,7 +102,7 @@ export class MiniState implements RecoverySink {
     else this.digestMismatches++;
   }
 
-  /** Ephemerals whose session is gone, as a server removes them at start. */
+  /** Removes the ephemerals whose session is gone, as a server does at startup. */
   sweep(): void {
     for (const [path, { stat }] of this.nodes) {
       const { ephemeralOwnerHi: hi, ephemeralOwnerLo: lo } = stat;
@@ -263,7 +263,7 @@ function nodeDigest(path: string, { data, stat }: MiniNode): number {
   return crc32(w.buffer, pathStart, w.position);
 }
 
-/** The state as a snapshot's body. */
+/** Serializes the state as a snapshot body. */
 export function writeBody(w: JuteWriter, state: MiniState): void {
   w.int(state.sessions.size);
   for (const [id, timeoutMs] of state.sessions) {
@@ -292,7 +292,7 @@ export function writeBody(w: JuteWriter, state: MiniState): void {
   w.string('/');
 }
 
-/** Whether a quota keeps the data of this znode up to date without transactions. */
+/** Whether this is a quota usage znode, whose data changes without transactions. */
 export function isQuotaUsage(path: string): boolean {
   return baseName(path) === 'zookeeper_stats';
 }

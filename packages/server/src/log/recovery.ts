@@ -97,7 +97,8 @@ export class Recovery {
   /** The zxid of a log file that is known to have been written, or ZXID_NONE. */
   #newestLogZxid = ZXID_NONE;
   /**
-   * Taken from a watermark that is invalid only by its epoch, since commits are never truncated.
+   * The committed zxid from a watermark that is invalid only because of its epoch. It still holds,
+   * since committed transactions are never truncated.
    */
   #committedZxid = ZXID_NONE;
   #isContinuedByOther = false;
@@ -347,13 +348,13 @@ export class Recovery {
   }
 
   /**
-   * A snapshot may cover all that the watermark knows of. But if the open log file has lost
-   * entries, it may have lost later ones too, which a member has acknowledged to its leader.
+   * Detects entries missing from the open log file, even if a snapshot covers the watermark's zxid.
+   * The file may also have lost later entries, which a member has acknowledged to its leader.
    */
   #whyOpenLogIsShort({ seenZxid, cut }: Replay): string | null {
     const slot = this.#slot;
     if (slot === null) {
-      // The mark proves that a watermark existed. Without it, torn writes look like other damage.
+      // The mark proves the watermark was lost, so a torn write cannot be told from other damage.
       const isOwn = this.#survey.segments.at(-1)?.zxid === this.#newestLogZxid;
       if (!isOwn || cut === null || cut.reason === null) return null;
       return `"${WATERMARK_FILE}" is lost, and the end of "${cut.name}" is damaged: ${cut.reason}`;

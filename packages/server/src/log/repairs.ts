@@ -108,7 +108,7 @@ export class Repairs {
       wholeSinceZxid: isWhole ? wholeSinceZxid : ZXID_MAX,
       currentEpoch,
       isClosed: true,
-      // After a power cut without syncs, a standalone server uses that zxid again.
+      // After a power cut without syncs, a standalone server may reuse the checkpoint's zxid.
       checkpoint: (checkpoint?.zxid ?? 0) > lastZxid ? null : checkpoint,
     };
     this.#watermark.rewrite(change, repairEpochs);
@@ -116,7 +116,7 @@ export class Repairs {
 
   #repairSnapshots(): void {
     const { snapshotName, lastZxid } = this.#plan;
-    // Another server has truncated the log since.
+    // If the mark is ahead of the log, another server has truncated the log since it was written.
     const stale = readNewestLog(this.#port.reader) > lastZxid ? [NEWEST_LOG_MARK] : [];
     this.#port.remove('snap', [...LEFTOVERS, ...stale], this.#expect());
     if (snapshotName !== null) this.#port.sync('snap', snapshotName, this.#expect());

@@ -35,7 +35,7 @@ export interface ReplayBounds {
   readonly baseZxid: number;
   /** Null if there is no valid watermark. */
   readonly syncedZxid: number | null;
-  /** Files from this one on were written by us. */
+  /** Log files from this zxid on were written by Zabra. */
   readonly ownSinceZxid: number;
   /** There is no base, so the first entry may have any zxid. */
   readonly isFirstFree: boolean;
@@ -225,7 +225,7 @@ export class Replay {
       const max = this.#bounds.recordBytesMax;
       this.#scan = new TailScan(this.#reader, this.#file.name, position, max, this.lastZxid);
     } else if (damage?.kind === 'bad' || (damage !== null && this.#entryCount === 0)) {
-      // A file that never had an entry would have been the last one.
+      // Only the newest file can have been cut off before its first entry.
       this.#refuse(damage.reason);
     }
   }
@@ -263,7 +263,7 @@ export class Replay {
     }
   }
 
-  /** The damaged entry is covered by the snapshot, but no torn write explains it. */
+  /** Whether the damaged entry was synced. If so, it is not torn, even if a snapshot covers it. */
   #wasSynced(syncedZxid: number): boolean {
     const { zxid } = this.#file;
     return zxid <= syncedZxid && this.seenZxid < syncedZxid;

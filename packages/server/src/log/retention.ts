@@ -16,7 +16,7 @@ import {
 } from './file-names.ts';
 import { plausibleSnapshots, surveyDirectories } from './survey.ts';
 
-/** Smaller counts are assumed to be mistakes. */
+/** The minimum number of snapshots to keep. Smaller settings are assumed to be mistakes. */
 export const RETAIN_COUNT_MIN = 3;
 
 export interface PurgePlan {

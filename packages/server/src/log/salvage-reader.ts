@@ -9,7 +9,7 @@ import { SegmentReader } from './segment-reader.ts';
 import type { NamedFile } from './survey.ts';
 import { TailScan } from './tail-scan.ts';
 
-/** `more`: it has searched one window. `entry`: see `segment`. */
+/** `more`: one window was searched; call again. `entry`: the entry is available in `segment`. */
 export type SalvageStep = 'entry' | 'more' | 'end';
 
 export class SalvageReader {
@@ -50,7 +50,7 @@ export class SalvageReader {
       this.#hasSkipped = false;
       return 'entry';
     }
-    // A failing disk may return an entry to the search and not to the reader.
+    // Always advance: on a failing disk, the search may find an entry that cannot be read again.
     const from = this.#hasSkipped ? position + 1 : position;
     this.#scan = new TailScan(this.#reader, this.#file.name, from, this.#recordBytesMax, floorZxid);
     return 'more';

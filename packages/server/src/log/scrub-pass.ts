@@ -110,8 +110,8 @@ export class ScrubPass {
   }
 
   /**
-   * Why recovery could not rebuild the synced history, although no file that was read is damaged.
-   * Once there is a newer snapshot it does not matter, and a purge may have removed those files.
+   * Reports missing data that recovery would need, even if no file that was read is damaged. Null
+   * once a newer snapshot exists, because the files are then obsolete and may have been purged.
    */
   missingAt(snapshotZxid: number): ScrubFinding | null {
     if (snapshotZxid !== this.#baseZxid || this.#isNeededUnread) return null;
@@ -191,7 +191,7 @@ export class ScrubPass {
     this.#current = null;
   }
 
-  /** The files that recovery needs are checked against its snapshot instead. */
+  /** Checks an old log for gaps. Files that recovery needs are checked against the snapshot. */
   #whyOutOfPlace(target: Target, check: FileCheck): string | null {
     const { port, watermark } = this.#parts;
     const next = this.#segments.find(({ zxid }) => zxid > target.zxid);

@@ -51,7 +51,7 @@ export class Scrub {
   #reported: readonly ScrubFinding[] = [];
   /** The repair needs a snapshot of at least this zxid. */
   #neededZxid: number = ZXID_NONE;
-  /** Later entries go to a new log file. */
+  /** Whether the log has been rolled, so that later entries go to a new file. */
   #isRolled = false;
   #areSideFilesRestored = false;
   /** The zxid of the repair's snapshot, once it is written. */

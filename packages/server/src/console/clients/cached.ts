@@ -8,7 +8,7 @@ export class Cached<Value> {
   readonly #load: () => Promise<Value>;
   #value: Promise<Value> | null = null;
 
-  /** The lifetime starts when a load ends. */
+  /** The cached value expires `lifetimeMs` after its load completes. */
   constructor(lifetimeMs: number, load: () => Promise<Value>) {
     this.#lifetimeMs = lifetimeMs;
     this.#load = load;

@@ -56,7 +56,7 @@ export class ClientDirectory {
     return { items, notes };
   }
 
-  /** Every member knows all ephemerals, so the leader is asked last. */
+  /** Lists the ephemerals. Any member can provide them all, so the leader is asked last. */
   async #ephemerals(): Promise<Listing<PathsBySession>> {
     const notes: string[] = [];
     const isLeader = ({ role }: MemberState): number => Number(role === 'leader');

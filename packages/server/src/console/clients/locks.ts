@@ -11,7 +11,7 @@ import { valueOf } from '../znodes/values.ts';
 import type { ClientDirectory } from './client-directory.ts';
 
 const LOCKS_MAX = 20;
-/** No more locks than this are checked for the visitor's permission. */
+/** The maximum number of locks that are checked against the user's permissions. */
 const CANDIDATES_MAX = 200;
 const CONTENDERS_MAX = 10;
 const LABEL_BYTES_MAX = 200;
@@ -25,7 +25,7 @@ export class Locks {
     this.#lists = lists;
   }
 
-  /** Those with the most contenders come first. */
+  /** Lists the locks, those with the most contenders first. */
   async all(access: Access): Promise<Api['locks'][1]> {
     const { items, notes } = await this.#directory.ephemerals.get();
     const counts = new Map<string, number>();

@@ -32,7 +32,7 @@ export async function listSessions(
     };
   };
   const ids = new Set([...connections.items.keys(), ...(ephemerals.items?.keys() ?? [])]);
-  // The filter sees only what the visitor sees. Otherwise it could be used to guess an ID.
+  // Match only the fields that the user may see, or the filter could be used to guess a session ID.
   const rows = [...ids].map(rowOf).filter(({ session, address, member }) => {
     return [session.alias, session.id, address, member].some((text) => text?.includes(filter));
   });

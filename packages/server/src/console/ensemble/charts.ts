@@ -16,7 +16,7 @@ export function sampleOf(before: Poll, now: Poll): Sample {
   const received = serving.flatMap(({ place, figures }) => {
     const earlier = before.states.find((one) => addressOf(one.place) === addressOf(place));
     const count = (figures?.receivedCount ?? NaN) - (earlier?.figures?.receivedCount ?? NaN);
-    // The counter starts again with the server, or with `srst`.
+    // A server restart or `srst` resets the counter.
     return count >= 0 ? count : [];
   });
   const [from = 0, to = 0] = [before, now].map(({ states }) => {

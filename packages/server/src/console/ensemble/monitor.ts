@@ -15,9 +15,9 @@ import { type Poll, sampleOf } from './charts.ts';
 import { Timeline } from './timeline.ts';
 
 const POLL_MS = 2000;
-/** Only one poll in so many asks for more than `srvr`. `mntr` takes a member 5 ms. */
+/** Only every Nth poll sends more than `srvr`, because `mntr` costs a member 5 ms. */
 const POLLS_PER_FULL = 5;
-/** Finding the members opens a session, so it is repeated rarely, and only for an open page. */
+/** Member discovery opens a session, so it is repeated rarely, and only while a page is open. */
 const DISCOVERY_MS = 60_000;
 const FIRST_DISCOVERY_MS = 5000;
 const SAMPLES_MAX = 150;
@@ -106,7 +106,7 @@ export class Monitor {
     this.#discoveredMs = Date.now();
     this.#isWatched = false;
     const found = await findMembers(this.#servers, this.#flags).catch(() => []);
-    // A search that failed returns only the named servers, without IDs.
+    // A failed discovery returns only the configured addresses, without server IDs.
     if (found.every(({ sid }) => sid === null)) return false;
     const isNew = JSON.stringify(found) !== JSON.stringify(this.places);
     this.places = found;
@@ -119,7 +119,8 @@ export class Monitor {
       this.#silence.set(address, 'it runs Apache ZooKeeper, and these reports need Zabra');
       return;
     }
-    // A member without a leader has no version. Apache's would log a warning for each attempt.
+    // A member without a leader reports no version. Skip it if it is known to report no events,
+    // because Apache's server would log a warning for each attempt.
     if (version === null && typeof this.#silence.get(address) === 'string') return;
     const events = await askEvents(place, this.tls).catch(() => null);
     if (events === null) return;

@@ -21,7 +21,7 @@ const AUDITED =
 const USERS_MAX = 5;
 const USER_LENGTH_MAX = 200;
 
-/** Returns the user of each change, or null. A location is a file or a directory of files. */
+/** Returns the user who made each change, or null. `places` are audit files or directories. */
 export async function auditedUsers(
   places: readonly string[],
   changes: readonly Change[],
@@ -50,7 +50,7 @@ function keyOf(change: Change): string {
   return `${change.session} ${printable(change.path)}`;
 }
 
-/** The identities of a connection include its address. */
+/** Formats a user for display. `names` lists the connection's identities, including its IP. */
 function userText(names: string, ip: string): string {
   const logins = names.split(',').filter((name) => name !== ip && name !== '');
   return (logins.length === 0 ? ip : `${logins.join(',')} from ${ip}`).slice(0, USER_LENGTH_MAX);

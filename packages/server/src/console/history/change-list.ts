@@ -27,11 +27,11 @@ export interface ChangeQuery {
   readonly grants: Grants;
   /** The latest change to list. */
   readonly until: Cursor;
-  /** Lists only that change, with its values whatever their size. */
+  /** If true, lists only the change at `until`, with no size limit on its values. */
   readonly isOne: boolean;
 }
 
-/** Like a row for the page, but with the session's ID and without a user. */
+/** A `HistoryRow` with the raw session ID and without the user. */
 export type ChangeRow = Omit<HistoryRow, 'session' | 'user'> & { readonly session: string };
 
 interface Version {
@@ -151,9 +151,9 @@ export class ChangeList implements ReplayObserver {
     const shown = (version: Version | null): HistoricZnode | null => {
       if (version === null) return null;
       const value = version.data === undefined ? null : valueOf(version.data);
-      // A hash that was visible then may be hidden now.
+      // Mask password hashes: the user may since have lost the permission to see them.
       const acl = grants.isSuper ? version.acl : withoutHashes(version.acl);
-      // A compressed value may be short only as it is stored.
+      // Check the size again, because decompression may have expanded the value.
       const isShort = isOne || (value?.text.length ?? 0) <= 2 * LISTED_BYTES_MAX;
       return { value: isShort ? value : null, acl: acl.map(aclWord) };
     };

@@ -1,4 +1,4 @@
-/** Which deletions count as one operation. */
+/** Tests which deletions count as one operation. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';

@@ -17,7 +17,7 @@ export interface Deleted {
 
 export class DeletedZnodes {
   readonly byPath = new Map<string, Deleted>();
-  /** The deletions by other sessions that led up to the last one without a pause. */
+  /** The number of deletions by other sessions since the last pause longer than `PAUSE_MS_MAX`. */
   otherCount = 0;
   /** The time of the first collected deletion. */
   firstMs = 0;
@@ -32,7 +32,7 @@ export class DeletedZnodes {
     this.#root = root;
   }
 
-  /** `isOwn`: the session that deleted the root made this deletion, or all sessions count. */
+  /** `isOwn` is true if the deletion was made by a session whose deletions are being undone. */
   onDeleted(path: string, timeMs: number, isOwn: boolean, deleted: Deleted): void {
     if (timeMs - this.#lastOfAnyMs > PAUSE_MS_MAX) this.otherCount = 0;
     this.#lastOfAnyMs = timeMs;
@@ -49,7 +49,7 @@ export class DeletedZnodes {
     for (const at of lineageOf(path, this.#root)) this.#needed.add(at);
   }
 
-  /** An earlier deletion of the root was another operation. */
+  /** Discards the collected znodes: an earlier deletion of the root is a separate operation. */
   restart(): void {
     this.#forget();
     this.otherCount = 0;

@@ -11,7 +11,7 @@ export const PAUSE_MS_MAX = 60_000;
 
 export class DeletionCounts {
   readonly #root: string;
-  /** By `session path`, in the order of the last update. */
+  /** Counts of deleted descendants, keyed by `session path`, least recently updated first. */
   readonly #below = new Map<string, { readonly count: number; readonly lastMs: number }>();
 
   constructor(root: string) {

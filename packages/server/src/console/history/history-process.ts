@@ -32,7 +32,7 @@ export interface ChangePage {
 }
 
 const TXNS_PER_REPORT = 10_000;
-/** A server on the same machine comes first, but a busy machine must not starve the query. */
+/** Gives priority to a server on the same machine, without starving the query under load. */
 const NICENESS = 5;
 const NOTES_MAX = 10;
 

@@ -29,7 +29,7 @@ const OUTDATED =
 
 export class History {
   readonly #source: HistorySource;
-  /** IDs by alias, in the order of their last use. */
+  /** Session IDs by alias, least recently used first. */
   readonly #sessions = new Map<string, string>();
   #queue: Promise<unknown> = Promise.resolve();
 
@@ -79,7 +79,7 @@ export class History {
     return { ...copied, ...facts };
   }
 
-  /** Remembers the session behind an alias, for a later restore. */
+  /** Returns the session's display name, and maps its alias to the ID for a later restore. */
   #name(access: Access, id: string): SessionName {
     const name = access.sessionName(id);
     this.#sessions.delete(name.alias);
@@ -116,7 +116,7 @@ async function askProcess<Answer>(question: HistoryQuestion, job: Job): Promise<
     timeout: ANSWER_MS_MAX,
     killSignal: 'SIGKILL',
   });
-  // Any failure of the process ends its output without an answer.
+  // Errors can be ignored here: any failure shows up as output that ends without a result.
   child.on('error', () => {});
   child.stdin.on('error', () => {}).end(JSON.stringify(question));
   try {

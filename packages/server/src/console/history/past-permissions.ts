@@ -18,7 +18,7 @@ function markOf({ nodes }: DataTree, ref: number): string {
   return aclMark(hex(nodes.czxid(ref)), nodes.aversion(ref));
 }
 
-/** Covers the paths and their ancestors up to `root`. */
+/** Returns those of the paths, and of their ancestors up to `root`, that exist in `tree`. */
 export function survivorsOf(tree: DataTree, paths: readonly string[], root: string): Survivors {
   return [...new Set(paths.flatMap((path) => [...lineageOf(path, root)]))].flatMap((path) => {
     const ref = tree.nodes.find(path);
@@ -29,7 +29,7 @@ export function survivorsOf(tree: DataTree, paths: readonly string[], root: stri
 export class PastPermissions {
   readonly #grants: Grants;
   readonly #root: string;
-  /** The latest zxid at which each of these znodes was found to be unreadable. */
+  /** By path, the latest zxid at which the znode was found to be unreadable. */
   readonly #protectedAt = new Map<string, number>();
 
   constructor(grants: Grants, root: string) {
@@ -37,7 +37,7 @@ export class PastPermissions {
     this.#root = root;
   }
 
-  /** Whether the znode and its ancestors are readable in this tree, as far as they exist. */
+  /** Whether the znode and its ancestors are readable in this tree. Missing ones are ignored. */
   isReadable(tree: DataTree, path: string): boolean {
     for (const at of lineageOf(path, this.#root)) {
       if (!this.#permits(tree, tree.nodes.find(at))) return false;
@@ -51,8 +51,8 @@ export class PastPermissions {
   }
 
   /**
-   * The history continues with another tree. If a znode was deleted or its ACL was changed in
-   * between, it may have been unreadable for a while.
+   * Handles a gap in the history between two trees. A znode that was deleted or had its ACL changed
+   * in the gap counts as protected, because it may have been unreadable for a while.
    */
   onGap(before: DataTree, after: DataTree, zxid: number): void {
     const root = before.nodes.find(this.#root);

@@ -1,4 +1,4 @@
-/** What a restore must refuse or warn of, on the history of a recursive deletion. */
+/** Tests the errors and warnings of a restore after a recursive deletion. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
@@ -16,11 +16,11 @@ interface Scene {
   readonly fuzzyCount?: number;
   /** The permissions of `digest:bob:b` on `/app/a/b`. */
   readonly perms?: number;
-  /** Created after the deletion. */
+  /** Container znodes to create after the deletion. */
   readonly containers?: readonly string[];
 }
 
-/** Bob brings back `/app`, which was deleted long after the log begins. */
+/** Restores `/app` as the user bob. It was deleted long after the start of the log. */
 async function restore({ fuzzyCount = 0, perms = Perms.ALL, containers = [] }: Scene) {
   const fixture = new StateFixture();
   for (const path of ['/other', '/app']) fixture.create(path, { data: 'precious' });

@@ -29,8 +29,8 @@ export interface SubtreeQuery {
   readonly grants: Grants;
   readonly beforeZxid: number;
   /**
-   * Null for the state before the transaction. Otherwise the transaction deleted the root, and this
-   * is the session whose deletions are undone, or `all`.
+   * The session whose deletions are undone, or `all`; the transaction must have deleted the root.
+   * If null, the state before the transaction is exported instead.
    */
   readonly deleter: string | null;
 }
@@ -38,9 +38,9 @@ export interface SubtreeQuery {
 export interface PastExport {
   readonly yaml: string;
   readonly survivors: Survivors;
-  /** The znodes that other sessions deleted in the same period. */
+  /** The number of znodes that other sessions deleted in the same period. */
   readonly otherCount: number;
-  /** The deletion may have begun before the log does. */
+  /** Whether the deletion may have begun before the start of the log. */
   readonly mayBeIncomplete: boolean;
   /** See `Perishables`. */
   readonly perishableCount: number;
@@ -62,7 +62,7 @@ export class PastSubtree implements ReplayObserver {
    * snapshot already lacks some of the znodes that were deleted while it was written.
    */
   #resumedMs: number | null = null;
-  /** The root was created before that transaction. */
+  /** Whether the root already existed in the snapshot from which the replay resumed. */
   #isRootOlder = false;
   #mayBeIncomplete = false;
 
@@ -182,7 +182,7 @@ export class PastSubtree implements ReplayObserver {
     for await (const { path, found } of walk([subtree], everyChild)) {
       const [znode = null] = found;
       if (znode === null || znode.kind === 'ephemeral') continue;
-      // While a znode is restored, its temporary ACL lets the visitor read its password hashes.
+      // While a znode is restored, its temporary ACL lets the user read its password hashes.
       checkHashes(this.#query.grants, pathAt(subtree.root, path), znode.acl);
       this.#perishables.add(pathAt(subtree.root, path), znode);
     }

@@ -21,8 +21,8 @@ export class Perishables {
   }
 
   /**
-   * The formerly persistent znodes with data that are containers or have a TTL in this tree, and
-   * that no restored persistent descendant would keep alive.
+   * Returns the restored znodes whose data is at risk: they were persistent, but are container or
+   * TTL znodes in this tree. Omits those that a restored persistent descendant keeps alive.
    */
   endangeredIn({ nodes }: DataTree): string[] {
     const keptAlive = new Set<string>();

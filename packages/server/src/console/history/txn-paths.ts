@@ -18,7 +18,7 @@ export interface TxnFacts {
   readonly session: string;
   readonly timeMs: number;
   readonly paths: readonly string[];
-  /** The paths that it deletes explicitly, and not by ending a session. */
+  /** The paths that the transaction deletes explicitly, not by closing a session. */
   readonly deleted: readonly string[];
 }
 
@@ -27,7 +27,7 @@ interface Part {
   readonly isDeletion: boolean;
 }
 
-/** The body of each of these begins with a path, like that of a deletion. */
+/** Transaction types whose body begins with a path, as the body of a delete does. */
 const WITH_PATH: ReadonlySet<number> = new Set([
   OpCode.create,
   OpCode.create2,

@@ -40,7 +40,7 @@ export async function exchange(
   }
 }
 
-/** After a progress report, the status is already 200, and only the last line shows the error. */
+/** Sends an error as the last line. If progress was already sent, the HTTP status stays 200. */
 export function refuse(response: ServerResponse, { kind, message }: Refusal): void {
   sendLine(response, STATUS[kind], { error: message, kind });
   response.end();
@@ -49,7 +49,7 @@ export function refuse(response: ServerResponse, { kind, message }: Refusal): vo
 function sendLine(response: ServerResponse, status: number, line: ReplyLine<unknown>): void {
   if (response.writableEnded) return;
   if (!response.headersSent) {
-    // The second header makes nginx pass each line on at once.
+    // `X-Accel-Buffering` makes nginx forward each line immediately.
     response.writeHead(status, {
       'Content-Type': 'application/x-ndjson',
       'X-Accel-Buffering': 'no',
@@ -63,7 +63,7 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
   let bytes = 0;
   for await (const chunk of request) {
     bytes += chunk.length;
-    // The rest is read and dropped, because a browser shows no reply before it has sent everything.
+    // Read and discard any excess: a browser shows no reply until it has sent the whole body.
     if (bytes <= BODY_BYTES_MAX) chunks.push(chunk);
   }
   if (bytes <= BODY_BYTES_MAX) return Buffer.concat(chunks).toString();

@@ -13,7 +13,7 @@ import { orElse } from '../../config/attempt.ts';
 export interface GateOptions {
   readonly token: string;
   readonly usesTls: boolean;
-  /** The address at which visitors open the console, if it is not a loopback address. */
+  /** The URL at which users open the console, if it is not a loopback address. */
   readonly url: URL | null;
 }
 
@@ -54,7 +54,10 @@ export class Gate {
     return `${this.#cookie}; HttpOnly; SameSite=Lax${isSecure ? '; Secure' : ''}`;
   }
 
-  /** A tunnel may change the port, and no other site can have a loopback name. */
+  /**
+   * Returns the origin for an allowed Host header, or null. A loopback host may have any port,
+   * because a tunnel may change the port and no other site can have a loopback name.
+   */
   #originOf(host: string): string | null {
     if (!/^[\w.:[\]-]+$/.test(host)) return null;
     const { url, usesTls } = this.#options;

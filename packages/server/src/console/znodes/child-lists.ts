@@ -19,13 +19,13 @@ interface ChildList {
 
 const PAGE_SIZE = 100;
 const LIST_COUNT_MAX = 64;
-/** A list that has changed is read again after 1 ms for every so many names. */
+/** A stale list may be reused for 1 ms per this many names. */
 const NAMES_PER_MS = 20;
-/** Shorter lists are always current. */
+/** Lists with up to this many names are never served stale. */
 const CURRENT_NAMES_MAX = 10_000;
 
 export class ChildLists {
-  /** In the order of their last use. */
+  /** Cached lists by path, least recently used first. */
   readonly #lists = new Map<string, ChildList>();
   /** Long lists are read one at a time, which bounds the memory that they need. */
   #queue: Promise<unknown> = Promise.resolve();

@@ -1,10 +1,10 @@
-/** The holders of locks, by the rules of Curator and kazoo. */
+/** Tests which contenders hold a lock, by the rules of Curator and kazoo. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { rankContenders } from './contenders.ts';
 
-/** Names end with one digit of their number. Holders are marked with `*`. */
+/** Sequence numbers are abbreviated to one digit. Holders are marked with `*`. */
 const CASES: Readonly<Record<string, readonly string[]>> = {
   'the number decides, not the name': ['*z-lock-1', 'a-lock-2'],
   'readers share until a writer waits': ['*b__READ__1', '*a__READ__2', 'c__WRIT__3', 'd__READ__4'],

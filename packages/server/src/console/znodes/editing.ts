@@ -15,7 +15,7 @@ import { bytesOf } from './values.ts';
 export interface Seen {
   readonly path: string;
   readonly czxid: string;
-  /** Of the data or of the ACL, whichever is changed. */
+  /** The expected version of the data or of the ACL, whichever is being changed. */
   readonly version: number;
 }
 
@@ -66,7 +66,7 @@ async function change(
   const written = await write().catch((error: unknown) => {
     throw hasCode(error, 'BADVERSION') ? conflict : error;
   });
-  // No write can be made conditional on the czxid.
+  // A write cannot be conditional on the czxid, so a recreated znode is detected only afterwards.
   if (written.czxid === stat.czxid) return;
   const race = 'another client had just recreated it, and your change overwrote theirs';
   throw new Refusal('failed', `Saved "${path}", but ${race}. The history has both versions`);

@@ -12,9 +12,9 @@ import { refuseMasked, refuseSystem } from './editing.ts';
 export class GuardedTarget implements TreeTarget {
   readonly #access: Access;
   readonly #target: TreeTarget;
-  /** Znodes whose ACL this copy decides: it has created them, or may replace their ACL. */
+  /** Znodes that this copy created, or whose ACL it is permitted to replace. */
   readonly #owned = new Set<string>();
-  /** Permissions that were found, as `bit path`. */
+  /** Permissions that were already verified, as `bit path`. */
   readonly #permitted = new Set<string>();
 
   /** ACLs that the servers accept. */
@@ -65,7 +65,7 @@ export class GuardedTarget implements TreeTarget {
     return this.#target.end();
   }
 
-  /** A dry run must find what would leave a znode under its temporary ACL. */
+  /** Rejects a bad ACL during the dry run, so that no znode is left with its temporary ACL. */
   async #validate(path: string, acl: readonly Acl[]): Promise<void> {
     if (this.#valid.has(aclKey(acl))) return;
     for (const entry of acl) refuseMasked(aclWord(entry));

@@ -68,7 +68,7 @@ async function excerptOf(
     const match = pattern.exec(text);
     if (match === null) return null;
     const end = match.index + match[0].length + CONTEXT;
-    // A slice would keep the whole value in memory.
+    // Copy the excerpt, because a string slice would keep the whole value in memory.
     return Buffer.from(text.slice(Math.max(0, match.index - CONTEXT), end)).toString();
   } catch (error) {
     const { kind, message } = refusalOf(error);

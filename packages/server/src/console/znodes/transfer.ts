@@ -27,11 +27,11 @@ export interface Import {
   readonly path: string;
   readonly file: Uint8Array;
   readonly isDryRun: boolean;
-  /** An export omits open ACLs. A restore sets them, and an import leaves the target's ACL. */
+  /** Whether to set the open ACLs that exports omit (restore), or keep the target's (import). */
   readonly opensAcls?: boolean;
 }
 
-/** Refuses a subtree that an import would not accept. */
+/** Exports the subtree as YAML. Rejects a subtree that is too large to be imported. */
 export async function yamlOf(subtree: Subtree, job: Job): Promise<string> {
   const onZnode = limitedCounter(job);
   const progress = { signal: job.signal, onZnode, onWork: job.onWork.bind(job) };

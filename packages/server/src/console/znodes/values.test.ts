@@ -1,4 +1,4 @@
-/** Whatever a znode holds, saving the text that the console shows gives the same data back. */
+/** Tests that any znode data survives a round trip through the text that the console shows. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';

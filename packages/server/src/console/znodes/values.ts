@@ -10,7 +10,7 @@ import { Refusal } from '../api/refusal.ts';
 import type { Compression, Draft, Value } from '../api/shapes.ts';
 
 export const EXPANDED_BYTES_MAX = 8 << 20;
-/** Control characters other than tab and line ends. */
+/** Control characters other than tab, line feed and carriage return. */
 const NOT_TEXT = /[^\P{Cc}\t\n\r]/u;
 
 interface Expanded {
@@ -26,7 +26,7 @@ export function valueOf(data: Uint8Array | null): Value {
   const { bytes, ...packing } = expand(data);
   const stored = isUtf8(bytes) ? bytes.toString() : null;
   const isCrlf = stored?.includes('\r') === true;
-  // A browser's editor would change line ends that are mixed.
+  // Treat mixed line endings as binary, because a browser's editor would normalize them.
   if (stored === null || NOT_TEXT.test(stored) || (isCrlf && /\r(?!\n)|(?<!\r)\n/.test(stored))) {
     return { ...plain, ...packing, form: 'binary', text: bytes.toString('hex') };
   }
@@ -45,7 +45,7 @@ export function bytesOf({ form, text, compression, isCrlf }: Draft): Buffer | nu
   return compression === 'gzip' ? zlib.gzipSync(bytes) : zlib.deflateSync(bytes);
 }
 
-/** Returns the data unchanged unless all of it is one valid stream within the limit. */
+/** Decompresses one valid stream within the size limit. Any other data is returned unchanged. */
 export function expand(data: Uint8Array): Expanded {
   const stored = Buffer.from(data.buffer, data.byteOffset, data.length);
   const unchanged = { bytes: stored, compression: 'none', refusal: null } as const;

@@ -35,7 +35,7 @@ export class VisitorTree implements TreeSource {
 
   constructor(access: Access) {
     this.#access = access;
-    // A visitor is waiting, and can repeat the request.
+    // Make only one attempt: the user is waiting and can retry.
     this.#live = new LiveTree(access.client, true, 1);
   }
 

@@ -29,7 +29,7 @@ function versionOf(version: string): EnsembleConfig {
   return parseEnsembleText([...LINES, `version=${version}`].join('\n')).config as EnsembleConfig;
 }
 
-/** Carries the requests out and returns what became of each. */
+/** Executes the requests and returns the error of each, or null for success. */
 function store(...requests: readonly Omit<StoreConfig, 'token'>[]): Promise<(string | null)[]> {
   return new Promise((resolve) => {
     const results: (string | null)[] = [];

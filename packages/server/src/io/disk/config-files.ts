@@ -28,7 +28,7 @@ export class ConfigFiles {
   readonly #onDone: OnCompletion;
   #running = Promise.resolve();
 
-  /** `configFile` is the path of zoo.cfg, absolute; `sid` is this server's. */
+  /** `configFile` is the absolute path of zoo.cfg; `sid` is this server's ID. */
   constructor(configFile: string, sid: number, onDone: OnCompletion) {
     this.#configFile = configFile;
     this.#sid = sid;

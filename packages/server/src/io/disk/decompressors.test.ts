@@ -94,7 +94,7 @@ test('GzipDecompressor detects every truncation, and every bit flip that has an 
   for (let position = 0; position < compressed.length; position++) {
     const cutOff = decompress(decompressors.gz(), compressed.subarray(0, position), 64, 1000);
     assert.equal(cutOff.ended, false, `cut at ${position}`);
-    // Flags, time and the like say nothing of the content.
+    // Skip header fields such as flags and time, which do not affect the content.
     if (position > 2 && position < 10) continue;
     const flipped = Uint8Array.from(compressed);
     flipped[position] = (flipped[position] as number) ^ 0x08;

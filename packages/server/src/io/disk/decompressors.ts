@@ -10,7 +10,7 @@ import type { Decompressors } from '../../log/decompressor.ts';
 import { GzipDecompressor } from './gzip-decompressor.ts';
 import { SnappyDecompressor } from './snappy-decompressor.ts';
 
-/** It is large and rarely needed, so it is loaded on first use. */
+/** Loads pako on first use, because it is large and rarely needed. */
 const loadPako = () => createRequire(import.meta.url)('pako') as typeof Pako;
 
 export const decompressors: Decompressors = {

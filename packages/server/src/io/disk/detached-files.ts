@@ -10,7 +10,7 @@ import path from 'node:path';
 import { isSegmentName, WATERMARK_FILE, zxidOfSegmentName } from '../../log/file-names.ts';
 import { CREATING_PREFIX } from './disk-channel.ts';
 
-/** The newest log, and the next one if it was about to be made. */
+/** Two logs may have been open: the newest, and its successor if that was being created. */
 const LOGS_OPEN_MAX = 2;
 
 export async function detachFiles(directory: string): Promise<void> {

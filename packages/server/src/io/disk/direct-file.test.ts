@@ -17,7 +17,7 @@ const SEED = 20261130;
 let root = '';
 let name = '';
 
-/** The system under the test's directory takes such writes. */
+/** Whether the test directory's file system supports direct writes. */
 function isSupported(): boolean {
   const flags = fs.constants.O_WRONLY | (fs.constants.O_DIRECT ?? 0);
   try {

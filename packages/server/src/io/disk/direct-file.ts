@@ -150,7 +150,7 @@ export class DirectFile {
 
   /** Writes the first `bytes` of the staging buffer. A full device may accept only some blocks. */
   #put(bytes: number, position: number): Promise<void> {
-    // Every write passes through here, and `promisify` with an async loop costs several promises.
+    // This is a hot path, and `promisify` with an async loop would allocate several promises.
     return new Promise((resolve, reject) => {
       const writeFrom = (done: number): void => {
         if (done === bytes) return resolve();

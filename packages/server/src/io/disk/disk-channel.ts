@@ -41,7 +41,7 @@ const FILES_OPEN_MAX = 2;
 /** How often a write checks that the name still refers to the open file. */
 const IDENTITY_MS = 1000;
 
-/** A file that writes go to. */
+/** A file that is open for writing. */
 interface OpenFile {
   readonly name: string;
   /** Descriptors without and with O_DSYNC; -1 while not needed. */
@@ -85,7 +85,7 @@ export class DiskChannel {
     this.#running ??= this.#run();
   }
 
-  /** Waits for all that was submitted, then closes what is open. */
+  /** Waits for all submitted requests, then closes the open files. */
   async close(): Promise<void> {
     await this.#running;
     for (const file of this.#files.splice(0)) await closeFile(file);
@@ -280,8 +280,8 @@ export class DiskChannel {
   }
 
   /**
-   * A restore or rsync may have put another file under the name, and recovery will read that one.
-   * A deleted file stays open: the scrub repairs that from memory.
+   * Checks that the name still refers to the open file: recovery would read a replacement left by a
+   * restore or rsync. A deleted file stays open, because the scrub repairs it from memory.
    */
   async #identify(name: string, found: OpenFile | undefined): Promise<OpenFile> {
     const inode = (await stat(this.#path(name), { bigint: true }).catch(() => null))?.ino ?? null;
@@ -292,7 +292,7 @@ export class DiskChannel {
     }
     if (found !== undefined) {
       await closeFile(found);
-      // Its copied bytes may not be durable yet.
+      // The replacement file's contents may not be durable yet.
       this.#dirty.add(name);
     }
     return { name, plainFd: -1, syncFd: -1, direct: null, mayBeDirect: true, inode, checkAtMs };
@@ -337,7 +337,7 @@ async function closeFile({ plainFd, syncFd, direct }: OpenFile): Promise<void> {
   if (syncFd >= 0) await close(syncFd);
 }
 
-/** Writes the pieces one after another; the system may take fewer bytes than it is given. */
+/** Writes the pieces consecutively, continuing after a short write. */
 async function writeAll(fd: number, pieces: Uint8Array[], position: number): Promise<void> {
   let rest = pieces;
   let at = position;

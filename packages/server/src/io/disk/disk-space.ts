@@ -28,7 +28,7 @@ export async function watchDiskSpace(
   const lookAgain = async (): Promise<void> => {
     // The server keeps running if the system cannot report free space.
     await look().catch(() => {});
-    // Wait for the previous call: on a hung disk, calls would take all threads from the syncs.
+    // Never overlap calls: on a hung disk they would fill the thread pool and starve log syncs.
     setTimeout(() => void lookAgain(), INTERVAL_MS).unref();
   };
   await lookAgain();

@@ -4,6 +4,6 @@
  */
 
 export interface Fence {
-  /** Null while changes are allowed. Otherwise resolves when they are; rejects if it is lost. */
+  /** Null if changes are allowed. Else resolves once they are, or rejects if the lock is lost. */
   check(): Promise<void> | null;
 }

@@ -92,7 +92,7 @@ describe('FileDisk, after a failure', () => {
 });
 
 describe('FileDisk, with a fence', () => {
-  /** Ours for so many questions, and somebody else's from then on. */
+  /** Uses a fence that passes the first `ownCount` checks, and then reports the lock as lost. */
   async function behindFence(ownCount: number): Promise<(string | null)[]> {
     completions = [];
     let asked = 0;

@@ -27,7 +27,7 @@ export interface FileDiskOptions {
   readonly onDone: (token: number, error: string | null) => void;
   /** For directories that other machines may also try to use. */
   readonly fences?: Fences;
-  /** A synced write to the log took this long. */
+  /** Receives the duration of each synced log write. */
   readonly onLogWrite?: (elapsedMs: number, name: string) => void;
 }
 
@@ -60,7 +60,7 @@ export class FileDisk {
     channel.submit(request);
   }
 
-  /** Waits for all that was submitted, then closes every file. */
+  /** Waits for all submitted requests, then closes every file. */
   async close(): Promise<void> {
     await this.#log.close();
     await this.#snap.close();

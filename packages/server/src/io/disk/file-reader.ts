@@ -43,7 +43,7 @@ export class FileReader implements DiskReader {
   read(directory: DiskDirectory, name: string, position: number, target: Uint8Array): number {
     const { length } = target;
     assert(length <= READ_BYTES_MAX, `Cannot read ${length} bytes at once`);
-    // A reader that starts over expects the file that has the name now.
+    // Reopen for a read at position 0, because the file may have been replaced.
     const isOpen = position > 0 && this.#openDirectory === directory && this.#openName === name;
     if (!isOpen) {
       this.close();
@@ -85,7 +85,7 @@ export class FileReads {
   readonly #paths: DirectoryPaths;
   readonly #onDone: OnCompletion;
   #running = Promise.resolve();
-  /** Aligned memory for reads that bypass the page cache; made for the first one. */
+  /** An aligned buffer for reads that bypass the page cache; allocated on first use. */
   #stage: Uint8Array | null = null;
 
   constructor(paths: DirectoryPaths, onDone: OnCompletion) {
@@ -100,7 +100,7 @@ export class FileReads {
       .then((error) => this.#onDone(request.token, error));
   }
 
-  /** Waits for all that was submitted. */
+  /** Waits for all submitted reads. */
   async close(): Promise<void> {
     await this.#running;
   }

@@ -38,7 +38,7 @@ export class GzipDecompressor implements Decompressor {
     stream.avail_out = length;
     const status = zlibInflate(stream, Z_NO_FLUSH);
     this.ended = status === Z_STREAM_END;
-    // Z_BUF_ERROR only means that it needs more input.
+    // Z_BUF_ERROR only means that more input is needed.
     if (!this.ended && status !== Z_OK && status !== Z_BUF_ERROR) {
       this.error = `the gzip stream is invalid: ${stream.msg}`;
     }

@@ -20,7 +20,7 @@ interface Overlaid {
   readonly length: number;
 }
 
-/** Null: the file is gone. */
+/** Changed files by name; null marks a removed file. */
 type Overlay = Map<string, Overlaid | null>;
 
 export class OverlayDisk implements DiskReader {

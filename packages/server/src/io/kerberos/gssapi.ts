@@ -62,7 +62,7 @@ export class GssApi {
   readonly #koffi: typeof Koffi;
   readonly #library: Library;
   #createMemoryFile: Native | null = null;
-  /** Null where the library's default must do. */
+  /** The name of the replay cache, or null to use the library's default. */
   readonly #replayCache: string | null;
 
   /** Throws an Error that says what is missing. */
@@ -89,8 +89,8 @@ export class GssApi {
   }
 
   /**
-   * The path of a file in this process's memory, or null if the system has none. The library keeps
-   * its replay cache only in a file, and a container may have no writable directory for it.
+   * Creates an in-memory file and returns its path, or null if unsupported. The library's replay
+   * cache must be a file, and a container may have no writable directory for it.
    */
   #memoryFile(text: string): string | null {
     const fd = this.#openInMemory(Buffer.from(text));
@@ -169,7 +169,7 @@ export class GssApi {
     return bytes;
   }
 
-  /** A call that fails may have written a token too. */
+  /** Returns an error handler that frees `output`, since a failed call may also produce a token. */
   #discarding(output: readonly [Partial<GssBuffer>]): (error: Error) => never {
     return (error) => {
       this.#take(output);
@@ -182,7 +182,7 @@ export class GssApi {
     return { principal, keytab, credentials: await this.#acquireToAccept(principal, keytab) };
   }
 
-  /** Without a principal, for every key in the keytab. */
+  /** With a null `principal`, the credentials cover every key in the keytab. */
   async #acquireToAccept(principal: string | null, keytab: string): Promise<Pointer> {
     const elements = [{ key: 'keytab', value: keytab }];
     if (this.#replayCache !== null) {
@@ -202,13 +202,13 @@ export class GssApi {
     return await this.#acquire(principal, INITIATE, elements);
   }
 
-  /** To log in with the tickets of `kinit`. An empty `cache` is the library's default. */
+  /** Acquires credentials from the tickets of `kinit`. An empty `cache` selects the default. */
   async acquireFromCache(principal: string | null, cache: string): Promise<Pointer> {
     const elements = cache === '' ? [] : [{ key: 'ccache', value: cache }];
     return await this.#acquire(principal, INITIATE, elements);
   }
 
-  /** With its realm. Rejects if the credentials have expired. */
+  /** Returns the principal, including its realm. Rejects if the credentials have expired. */
   async principalOf(credentials: Pointer): Promise<string> {
     const native = this.#native(
       'gss_inquire_cred',
@@ -251,7 +251,7 @@ export class GssApi {
     return credentials[0];
   }
 
-  /** A step of the exchange; `context` is null before the first and replaced by it. */
+  /** Performs one step as the acceptor. `context` starts as null and is set by the first step. */
   async accept(context: Slot, acceptor: Acceptor, token: Buffer): Promise<AcceptStep> {
     const isFirst = context[0] === null;
     try {
@@ -266,9 +266,9 @@ export class GssApi {
   }
 
   /**
-   * Java does not require a key to have the ticket's version number. The library does, unless it is
-   * given no principal, and then it tries every key. So it gets a copy of the keytab without the
-   * keys of other principals. Null if the system has no files in memory.
+   * Accepts a ticket regardless of its key version number, as Java does. The library ignores the
+   * version only if it is given no principal, and then tries every key. It therefore gets a copy of
+   * the keytab with only this principal's keys. Returns null if in-memory files are unsupported.
    */
   async #acceptAnyVersion(
     context: Slot,
@@ -320,7 +320,7 @@ export class GssApi {
     return { isDone, answer: this.#take(answer), client: isDone ? this.#nameOf(client) : '' };
   }
 
-  /** A step towards `target`; `context` is null before the first and replaced by it. */
+  /** Performs one step of a login to `target`. `context` is null until the first step sets it. */
   async initiate(
     context: Slot,
     credentials: Pointer,
@@ -358,7 +358,7 @@ export class GssApi {
     return { ...step, lifeMs: seconds[0] * 1000 };
   }
 
-  /** Ends the process although a thread is blocked in the library. */
+  /** Exits the process even if a thread is blocked in the library. */
   readonly exitAtOnce = (code: number): void => {
     this.#koffi.load(null).func('void _exit(int)')(code);
   };
@@ -371,7 +371,7 @@ export class GssApi {
     this.#native('gss_release_cred', '_Inout_ void **')([0], credentials);
   }
 
-  /** A cache in memory outlives its credentials, and GSSAPI has no call to free it. */
+  /** Frees an in-memory cache, which outlives its credentials. GSSAPI has no call for this. */
   destroyCache(name: string): void {
     const [context, cache]: [Slot, Slot] = [[null], [null]];
     if (this.#declared('int krb5_init_context(_Out_ void **)')(context) !== 0) return;
@@ -394,7 +394,7 @@ export class GssApi {
     return this.#take(text).toString();
   }
 
-  /** Signed, and not encrypted. */
+  /** Wraps the bytes with integrity protection, but without encryption. */
   async wrap(context: Slot, bytes: Buffer): Promise<Buffer> {
     const native = this.#native(
       'gss_wrap',

@@ -23,7 +23,7 @@ export async function waitForKdc<T>(
   }
 }
 
-/** For a command that has finished. Does nothing unless a request is still in flight. */
+/** Call this when a command has finished. Does nothing unless a request is still in flight. */
 export async function exitIfWaitingForKdc(): Promise<void> {
   const exit = exitAtOnce;
   if (exit === null) return;

@@ -16,8 +16,8 @@ import { KerberosTickets } from './kerberos-tickets.ts';
 const NO_LAYER = Buffer.of(1, 0, 0, 0);
 const NOTHING = Buffer.alloc(0);
 /**
- * Steps in flight, of each direction. `koffi` fails calls beyond 256, which clients that reconnect
- * together would exceed, and its threads are those that also sync the log.
+ * Maximum concurrent steps per direction. `koffi` fails above 256 pending calls, which a burst of
+ * reconnects would exceed. Its calls also share the thread pool with log syncs.
  */
 const STEPS_MAX = 2;
 
@@ -50,7 +50,7 @@ export class KerberosAdapter {
   readonly #ownName: string | null;
   readonly #onAnswer: (answer: SaslAnswer) => void;
   readonly #accepts = new CallLimit(STEPS_MAX);
-  /** Separate, so that an election does not wait for the logins of clients. */
+  /** Outgoing logins have their own limit, so that an election does not wait for client logins. */
   readonly #dials = new CallLimit(STEPS_MAX);
   readonly #visits = new Map<string, Visit>();
 
@@ -84,7 +84,7 @@ export class KerberosAdapter {
       });
     };
     const credentials = { client: await acquire(clients), link: await acquire(members?.accepting) };
-    // Only to find a missing key now; tickets are obtained when a member is dialed.
+    // This only detects a missing key early; tickets are obtained when a member is dialed.
     if (members?.mustDial)
       api.releaseCredentials([(await acquire(members.dialing))?.credentials ?? null]);
     return new KerberosAdapter(api, credentials, members, onAnswer, warn);
@@ -110,7 +110,7 @@ export class KerberosAdapter {
       if (lane === 'link' && word.userName !== null) this.#onMember(word.userName);
       this.#onAnswer({ lane, connectionId, ...word, failure });
     };
-    // Copied at once: the token may lie in a read buffer that is reused before its turn.
+    // Copy the token now: it may be in a read buffer that is reused before this step runs.
     const bytes = Buffer.from(token);
     const step = async (): Promise<Word> => {
       if (visit.isOver) throw new Error('the connection has closed');
@@ -133,13 +133,13 @@ export class KerberosAdapter {
     if (visit === undefined) return;
     this.#visits.delete(key);
     visit.isOver = true;
-    // A thread may still be using it.
+    // Do not release a busy exchange yet: a worker thread may still be using it.
     if (!visit.isBusy) visit.exchange.release();
   }
 
   /**
-   * Of two members only one logs in for the election, but either may have to follow the other while
-   * the KDC is down.
+   * Prefetches a ticket for a member that has logged in here. In an election only one member of
+   * each pair logs in, but either may have to follow the other while the KDC is down.
    */
   #onMember(principal: string): void {
     const serviceOf = (name: string): string => name.replace(/\/[^/@]+@/, '/@');
@@ -178,7 +178,7 @@ class AcceptedVisit implements Exchange {
     if (this.#state === 'context') {
       const { isDone, answer, client } = await this.#api.accept(context, this.#credentials, token);
       if (!isDone) return { token: answer, userName: null };
-      // Java shows `a\/b` as `a/b`, and all invalid UTF-8 looks alike: neither is a safe name.
+      // Reject ambiguous names: Java shows `a\/b` as `a/b`, and invalid UTF-8 decodes to U+FFFD.
       if (/[\\\ufffd]/.test(client)) {
         throw new Error(`the principal "${client}" has escaped or invalid characters`);
       }
@@ -195,7 +195,7 @@ class AcceptedVisit implements Exchange {
     if (choice[0] !== NO_LAYER[0]) {
       throw new Error('the peer requires an unsupported security layer');
     }
-    // A client is always its own principal, whatever authorization id it asks for.
+    // A client is always identified by its principal; the requested authorization ID is ignored.
     const asked = choice.subarray(NO_LAYER.length).toString();
     if (this.#isMember && asked !== '' && asked !== this.#userName) {
       throw new Error(`"${this.#userName}" asks to act as another principal`);

@@ -52,7 +52,7 @@ export class KerberosClient {
     });
   };
 
-  /** Adds advice to the reason of a login that timed out, or that the server ended. */
+  /** Adds advice to the error message of a login that timed out or that the server aborted. */
   explain(reason: string): string {
     if (reason.endsWith('mechanism did not answer in time')) return `${reason}. ${KDC_ADVICE}`;
     if (!/the server (?:refused the|offers no|ended the|continued the) SASL/.test(reason)) {
@@ -64,7 +64,7 @@ export class KerberosClient {
     );
   }
 
-  /** Does all that may contact the KDC, up to the first token. */
+  /** Starts a login, up to the first token. This includes every step that may contact the KDC. */
   async #begin(api: GssApi, serverName: string): Promise<Exchange> {
     const { credentials, principal } = await this.#acquire(api);
     const realm = principal.slice(principal.lastIndexOf('@'));
@@ -136,7 +136,7 @@ function stepsOf(
   };
 }
 
-/** Rejects for expired credentials, and releases them. */
+/** Pairs credentials with their principal. If they have expired, releases them and rejects. */
 async function named(api: GssApi, acquired: unknown) {
   const credentials: Slot = [acquired];
   try {
@@ -149,7 +149,7 @@ async function named(api: GssApi, acquired: unknown) {
 
 function failure(what: string, cause: unknown, otherAdvice: string): Error {
   const { message, minor } = cause as Error & { readonly minor?: number };
-  // A generic major status and a minor status of 0 say nothing.
+  // Strip the uninformative texts for the generic major status and for minor status 0.
   const why = message.replace(/^Unspecified GSS failure\.[^:]*: |: Success$/g, '');
   let advice = otherAdvice;
   if (minor === NO_SERVER) advice = `Name the server's principal with ${SERVER_SETTINGS}`;

@@ -13,13 +13,13 @@ import type { KerberosLogin } from '../../config/jaas-sections.ts';
 import { CallLimit } from './call-limit.ts';
 import type { GssApi, Slot } from './gssapi.ts';
 
-/** How long a login without a ticket waits. The request continues, for the next login. */
+/** How long a login waits for a ticket. After that, the KDC request continues for later logins. */
 const WAIT_MS_MAX = 2000;
-/** The library would contact the KDC for a ticket that expires just before its use. */
+/** Tickets count as expired this early, or the library might contact the KDC during a login. */
 const EXPIRY_MARGIN_MS = 1500;
 const RETRY_MS_MIN = 1000;
 const RETRY_MS_MAX = 60_000;
-/** Between renewals that failed logins cause. */
+/** The minimum interval between renewals triggered by failed logins. */
 const REFUSED_MS_MIN = 5000;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
@@ -28,14 +28,14 @@ interface Ticket {
   readonly credentials: Slot;
   readonly name: Slot;
   untilMs: number;
-  /** Logins in flight, plus one while it is the current ticket. */
+  /** Reference count: the logins in flight, plus one while this is the current ticket. */
   userCount: number;
 }
 
 interface Member {
   readonly target: string;
   ticket: Ticket | null;
-  /** In flight. Resolves to the failure, or null. */
+  /** The renewal in flight, if any. Resolves to an error message, or null on success. */
   renewal: Promise<string | null> | null;
   triedAtMs: number;
   failure: string | null;
@@ -54,7 +54,7 @@ export class KerberosTickets {
   readonly #login: KerberosLogin;
   readonly #warn: (message: string) => void;
   readonly #members = new Map<string, Member>();
-  /** A request blocks a thread of the pool that also syncs the log. */
+  /** One KDC request at a time, because each blocks a thread of the pool that syncs the log. */
   readonly #requests = new CallLimit(1);
 
   constructor(api: GssApi, login: KerberosLogin, warn: (message: string) => void) {
@@ -98,8 +98,8 @@ export class KerberosTickets {
   }
 
   /**
-   * The member did not accept the ticket: it may have a new key. It may also just have stopped, so
-   * the ticket stays until there is another.
+   * Schedules a renewal after a failed login, because the member may have a new key. The member may
+   * also merely have stopped, so the old ticket is kept until a new one arrives.
    */
   onUnaccepted(target: string): void {
     const member = this.#members.get(target);

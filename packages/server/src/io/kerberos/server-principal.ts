@@ -14,7 +14,7 @@ export interface ReachedServer {
   readonly address: string;
 }
 
-/** It has no realm unless the settings name one. */
+/** Returns the expected principal. It includes a realm only if the settings specify one. */
 export async function serverPrincipal(
   { principal, service, canonicalizes, realm }: ServerPrincipalSettings,
   { host, address }: ReachedServer,
@@ -26,7 +26,7 @@ export async function serverPrincipal(
   return name.includes('@') || realm === null ? name : `${name}@${realm}`;
 }
 
-/** The owner of an address can give it any name, so the name must resolve to the address. */
+/** A forward-confirmed reverse lookup, because an address's owner can give it any name. */
 async function confirmedName(address: string): Promise<string | null> {
   try {
     const { hostname } = await dns.lookupService(address, 0);

@@ -19,9 +19,9 @@ import { LOCK_FILE } from './lock-socket.ts';
 const MODULE = path.join(import.meta.dirname, './directory-lock.js');
 const OWN = `process ${process.pid}`;
 const NOTHING = (): void => undefined;
-/** Heartbeats come, and are waited for as long as a busy machine may need. */
+/** Timing of a live holder: frequent heartbeats, with timeouts long enough for a busy machine. */
 const ALIVE: LeaseTimes = { beatMs: 20, validMs: 60_000, watchMs: 20_000 };
-/** None come any more. */
+/** Timing of a holder that has stopped sending heartbeats. */
 const SILENT: LeaseTimes = { beatMs: 1_000_000, validMs: 50, watchMs: 200 };
 
 let root = '';
@@ -83,7 +83,7 @@ function mark(): string {
   return names[0] as string;
 }
 
-/** As another machine sees it, which reaches no socket of this one. */
+/** Simulates the view from another machine, which cannot reach this machine's sockets. */
 function hideSocket(): void {
   fs.rmSync(path.join(root, LOCK_FILE));
 }

@@ -35,9 +35,7 @@ const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 /** How many times a mark is read while it is watched. */
 const LOOKS = 20;
 const NO_SOCKET = 'none';
-/**
- * Heartbeat intervals within which a heartbeat is certain to be seen, unless its process stalls.
- */
+/** A live holder's heartbeat is seen within this many intervals, unless the holder stalls. */
 const BEATS_SEEN = 3;
 
 export type LockOutcome =
@@ -93,9 +91,7 @@ export class DirectoryLock {
     return { kind: 'taken', lock };
   }
 
-  /**
-   * For a process that keeps running. Restores the directory to the state in which it was found.
-   */
+  /** Releases the lock without exiting, and restores the directory to its original state. */
   async release(): Promise<void> {
     process.off('exit', this.#freeAtOnce);
     // If the lease is lost, the socket file may belong to another process.
@@ -135,7 +131,7 @@ function heldBy(pid: string): LockOutcome {
 
 interface Left {
   readonly marks: readonly string[];
-  /** Their process has sent no heartbeat for a while, but may still be alive. */
+  /** Whether the holder may still be alive, although it has sent no heartbeat for a while. */
   readonly isDoubtful: boolean;
 }
 
@@ -182,7 +178,7 @@ function holderAt(directory: string, place: string, socket: LockSocket | null): 
   };
 }
 
-/** Returns false if another process took them first. */
+/** Takes over the marks. Returns false if another process took them first. */
 async function takeMarks(
   directory: string,
   marks: readonly string[],

@@ -39,7 +39,7 @@ export interface Holder {
   readonly place: string;
   /** Inode of the socket `zabra.lock`. */
   readonly socket: string;
-  /** Inode of `zabra.holder`: a copy of the directory has another one. */
+  /** Inode of `zabra.holder`, which differs in a copy of the directory. */
   readonly home: string;
   readonly pid: string;
   readonly host: string;
@@ -58,13 +58,13 @@ export function holderOf(mark: string): Holder | null {
   return format === FORMAT && host !== undefined ? { token, place, socket, home, pid, host } : null;
 }
 
-/** For messages. */
+/** Describes the mark's holder, for messages. */
 export function describeMark(mark: string): string {
   const holder = holderOf(mark);
   return holder === null ? 'another process' : `process ${holder.pid} on ${holder.host}`;
 }
 
-/** Usually one; several if copies were merged; none if the directory was never locked. */
+/** Lists the marks: usually one, several if copies were merged, none if never locked. */
 export async function readMarks(directory: string): Promise<readonly string[]> {
   try {
     return await fs.readdir(path.join(directory, HOLDER_DIRECTORY));

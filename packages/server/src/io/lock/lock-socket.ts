@@ -23,7 +23,7 @@ const TRIES = 3;
 
 export class LockSocket {
   readonly #server: net.Server;
-  /** Keeps a short address valid; -1 when there is none. */
+  /** The directory descriptor that a shortened socket address refers to; -1 if not needed. */
   readonly #directoryFd: number;
   readonly #file: string;
   /** Inode of the socket file. */
@@ -87,7 +87,7 @@ export async function socketHolder(directory: string): Promise<string | null> {
   }
 }
 
-/** -1 when there is none. */
+/** Returns -1 if the file does not exist. */
 export function inodeOf(file: string): number {
   return fs.statSync(file, { throwIfNoEntry: false })?.ino ?? -1;
 }

@@ -15,7 +15,7 @@ const LINE_FEED = 0x0a;
 
 export class ActiveFile {
   readonly path: string;
-  /** As far as this process knows. */
+  /** The last known size of the file. */
   sizeBytes = 0;
   /** False for a device or a pipe, which must not be renamed. */
   isRegular = false;
@@ -31,7 +31,7 @@ export class ActiveFile {
     this.#isMidLine = endsMidLine(file);
   }
 
-  /** Also after the file was moved away. */
+  /** Opens the file, or reopens it after it was moved. `empties` truncates a regular file. */
   open(empties = false): void {
     this.close();
     try {
@@ -56,7 +56,7 @@ export class ActiveFile {
     this.isRegular = false;
   }
 
-  /** Another program may have truncated the file. */
+  /** Rereads the size, because another program may have truncated the file. */
   measure(): number {
     this.sizeBytes = orElse(0, () => fs.fstatSync(this.#fd).size);
     return this.sizeBytes;
@@ -69,7 +69,7 @@ export class ActiveFile {
     const bytes = Buffer.from(text);
     let count = 0;
     try {
-      // A pattern without a line feed has no lines to keep apart.
+      // Terminate a partial last line, unless the layout writes no line feeds at all.
       const isCut = this.#isMidLine && bytes.includes(LINE_FEED) && this.measure() > 0;
       if (isCut) this.sizeBytes += fs.writeSync(this.#fd, '\n');
       this.#isMidLine = false;

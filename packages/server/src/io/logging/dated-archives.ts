@@ -18,7 +18,7 @@ interface Archive {
   readonly index: number;
 }
 
-/** By directory, then by the start of a name: the numbers that follow it in any name. */
+/** Maps a directory, then a file name prefix, to the numbers found after that prefix. */
 type Listings = Map<string, Map<string, Set<number>>>;
 
 /** How far beyond the kept periods the first cleanup looks, as in logback. */
@@ -26,7 +26,7 @@ const FIRST_LOOKBACK_MS = 32 * DAY_MS;
 const FIRST_LOOKBACK_PERIODS_MAX = 336;
 /** Bounds the time of one cleanup. Archives beyond it are left alone. */
 const SCANNED_PERIODS_MAX = 100_000;
-/** Stands for the index in a name; no file name can contain it. */
+/** Placeholder for the index in a name; no file name can contain it. */
 const INDEX_MARK = '\0';
 
 export class DatedArchives {
@@ -58,7 +58,7 @@ export class DatedArchives {
     this.#oldestArchiveMs = Math.min(this.#oldestArchiveMs, periodStart(this.#periods, ms, 0));
   }
 
-  /** Applies `maxHistory` and `totalSizeCap`. Returns the errors of files that stay. */
+  /** Applies `maxHistory` and `totalSizeCap`. Returns the errors of failed deletions. */
   clean(nowMs: number, isActive: (file: string) => boolean): Error[] {
     const errors: Error[] = [];
     for (const file of this.#surplus(nowMs)) {
@@ -91,7 +91,7 @@ export class DatedArchives {
       for (const { file } of archives) {
         if (kept.has(file)) continue;
         kept.add(file);
-        // A format without the year gives an expired period the name of one that is kept.
+        // If the date format has no year, an expired period can share its name with a retained one.
         surplus.delete(file);
         // Logback does not count the oldest period.
         if (totalBytesMax === 0 || age === periodsMax) continue;
@@ -123,7 +123,7 @@ export class DatedArchives {
     return Math.max(count, 1);
   }
 
-  /** The highest index first. `listings` caches the contents of directories. */
+  /** Lists a period's archives, highest index first. `listings` caches directory contents. */
   #ofPeriod(ms: number, listings: Listings): Archive[] {
     const { archives } = this.#rolling;
     let indexes = [0];
@@ -140,7 +140,7 @@ export class DatedArchives {
       .filter(({ file }) => orElse(false, () => isFile(file)));
   }
 
-  /** Only directories that the pattern names by date or index. */
+  /** Removes only empty directories whose path contains the pattern's date or index. */
   #removeEmptyDirectories(directory: string): void {
     const { parts } = this.#rolling.archives;
     const variable = parts.findIndex((part) => typeof part !== 'string');

@@ -14,7 +14,7 @@ export const ENCODER = '<encoder><pattern>%m%n</pattern></encoder>';
 /** Noon, local time. */
 export const START_MS = new Date(2031, 4, 20, 12).getTime();
 
-/** Each test starts in an empty directory; its configuration is in the one above. */
+/** Runs each test in an empty directory, with its configuration in the parent directory. */
 export function useWorkingDirectory(): void {
   let home = '';
   beforeEach(() => {
@@ -43,7 +43,7 @@ export function rigOf(
   return new LogFixture(configurationFile(content), properties, startMs);
 }
 
-/** One appender, `A`, of the root logger. */
+/** A logback configuration whose root logger has one appender, `A`. */
 export function logback(className: string, body: string, more = ''): string {
   return `<configuration>${more}<appender name="A" class="${CORE}.${className}">${body}</appender>
     <root level="INFO"><appender-ref ref="A"/></root></configuration>`;
@@ -62,7 +62,7 @@ export function bySize(size: string): string {
     <maxFileSize>${size}</maxFileSize></triggeringPolicy>`;
 }
 
-/** One appender, `A`, of the root logger; options are written as `File=a.log`. */
+/** A log4j configuration with one root appender, `A`. Options have the form `File=a.log`. */
 export function log4j(className: string, ...options: string[]): string {
   const keys = ['layout=org.apache.log4j.PatternLayout', ...options];
   const head = `log4j.rootLogger=INFO, A\nlog4j.appender.A=org.apache.log4j.${className}\n`;

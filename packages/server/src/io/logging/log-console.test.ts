@@ -10,7 +10,7 @@ import { PIPE_CHARACTERS_MAX } from './log-pipe.ts';
 const LINE_LENGTH = 1000;
 const OVERFLOW_COUNT = Math.ceil(PIPE_CHARACTERS_MAX / LINE_LENGTH) + 5000;
 
-/** What a process that shares standard output does to it by exiting. */
+/** Makes standard output blocking, as another process that shares it does when it exits. */
 const BLOCKING = 'if (n === 0) process.stdout._handle.setBlocking(true)';
 
 /** Runs the statements for each `line` and exits; resolves before anything is read. */
@@ -84,7 +84,7 @@ describe('LogConsole', { concurrency: true, timeout: 60_000 }, () => {
     assert.deepEqual(await child.exit, [7, null]);
   });
 
-  // The pipes of `spawn` are sockets; that of a shell or a container is written without a thread.
+  // `spawn` uses sockets. Shells and containers use FIFOs, which are written without a thread.
   it('does not wait for the reader of a blocking FIFO, and loses nothing at exit', async (t) => {
     const child = await logging(t, 5000, `${BLOCKING}; stdout.write(line)`, '| cat');
     assert.equal(countOf(await text(child.stdout)), 5000);

@@ -17,7 +17,7 @@ export const SIGNAL_EXIT_BASE = 128;
 
 let shared: LogConsole | null = null;
 
-/** There is one for the process. An exit listener that writes to it must be prepended. */
+/** Returns the process-wide instance. An exit listener that writes to it must be prepended. */
 export function logConsole(): LogConsole {
   shared ??= openConsole();
   return shared;
@@ -27,7 +27,7 @@ function openConsole(): LogConsole {
   // Node.js writes its own warnings to these streams.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
   const [one, other] = [fs.fstatSync(1), fs.fstatSync(2)];
-  // After `2>&1`, two outputs would mix parts of their lines.
+  // With `2>&1`, use a single writer, because two would interleave partial lines.
   const isSame = one.ino !== 0 && one.ino === other.ino && one.dev === other.dev;
   const stderr = outputOf(process.stderr, isSame ? 'standard output' : 'standard error');
   const report = (text: string): void => stderr.notify(text);
@@ -36,7 +36,7 @@ function openConsole(): LogConsole {
     stdout.flush();
     stderr.flush();
     if (![stdout, stderr].some((output) => output instanceof LogPipe && output.isBlocked)) return;
-    // The signal would skip the remaining listeners.
+    // Run the remaining exit listeners now, because the signal would skip them.
     const listeners = process.listeners('exit');
     for (const listener of listeners.slice(listeners.indexOf(onExit) + 1)) listener(code);
     exitBySignal(code);

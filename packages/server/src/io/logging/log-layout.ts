@@ -10,7 +10,7 @@ import { safeMessage, safeThread, stackText, type TracedEvent } from './log-line
 export type Render = (event: TracedEvent, wallMs: number) => string;
 
 export interface LayoutContext {
-  /** The full name. */
+  /** The logger's unabbreviated name. */
   readonly logger: string;
   readonly isAudit: boolean;
   /** Empty for a server that has no `myid`. */
@@ -107,7 +107,7 @@ function colored(inner: Render, color: string): Render {
   };
 }
 
-/** For logback a number is a length to aim at; for log4j it is a count of segments. */
+/** Abbreviates a logger name. A number is a target length (logback) or a segment count (log4j). */
 function abbreviated(name: string, library: Library, style: string): string {
   if (style === '') return name;
   const segments = name.split('.');

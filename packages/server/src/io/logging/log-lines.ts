@@ -10,7 +10,7 @@ import type { LogEvent } from '../../peer/api/ready.ts';
 import { AUDIT_SOURCE } from '../../peer/clients/audit-log.ts';
 import { MESSAGE_LENGTH_MAX } from '../../peer/context/text-limits.ts';
 
-/** Takes the events of one turn. */
+/** Receives the log events of one event loop turn. */
 export type LogSink = (events: readonly LogEvent[]) => void;
 
 /** An event that reports an exception. */
@@ -19,12 +19,12 @@ export interface TracedEvent extends LogEvent {
   readonly frames?: readonly string[];
 }
 
-/** Counted before escaping. */
+/** The maximum length of a thread name, before escaping. */
 const THREAD_CHARACTERS_MAX = 512;
 
 /**
- * Tabs separate the fields of an audit line, and no other message may imitate them. An audit line
- * is never cut: its values are bounded already, and a long one must not push out the others.
+ * Sanitizes a message. Only audit lines keep tabs, their field separator, so no other message can
+ * imitate one. They are not truncated, which would drop fields; their values are already bounded.
  */
 export function safeMessage(message: string, isAudit: boolean): string {
   if (!isAudit) return printable(truncated(message, MESSAGE_LENGTH_MAX));
@@ -40,7 +40,7 @@ export function stackText({ frames }: TracedEvent): string {
   return frames?.map((frame) => `\t${safeMessage(frame, false)}\n`).join('') ?? '';
 }
 
-/** The message of an error may itself contain lines that look like frames; they are not taken. */
+/** Extracts the stack frames, ignoring lines of the error's message that look like frames. */
 export function framesOf(error: unknown): string[] {
   if (!(error instanceof Error) || typeof error.stack !== 'string') return [];
   const end = error.stack.indexOf(`${error.message}\n    at `);
@@ -60,6 +60,6 @@ export function jsonLine(event: TracedEvent, wallMs: number, myid: string): stri
       event.source === AUDIT_SOURCE ? event.message : truncated(event.message, MESSAGE_LENGTH_MAX),
     stack: event.frames,
   });
-  // JSON itself escapes only C0.
+  // JSON escapes only the C0 control characters.
   return `${printable(json)}\n`;
 }

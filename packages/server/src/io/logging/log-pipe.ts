@@ -7,22 +7,22 @@
 import { LogRelay, sleep } from './log-relay.ts';
 
 export const PIPE_CHARACTERS_MAX = 32 << 20;
-/** The exit gives up after this long without progress. */
+/** The flush at exit gives up after this long without progress. */
 export const STALL_MS_MAX = 5000;
 const BATCH_CHARACTERS = 1 << 16;
 const RETRY_MS_MAX = 50;
 
 export class LogPipe {
-  /** The exit has given up on a write that is still blocked in the kernel. */
+  /** Whether the flush at exit abandoned a write that is still blocked in the kernel. */
   isBlocked = false;
   readonly #relay: LogRelay;
   readonly #name: string;
   readonly #report: (text: string) => void;
-  /** What is being written; `#batches` and then `#newest` follow it. */
+  /** The bytes being written. `#batches` and then `#newest` are queued after them. */
   #bytes = Buffer.alloc(0);
   readonly #batches: string[] = [];
   #newest = '';
-  /** In `#batches` and `#newest`. */
+  /** The number of characters in `#batches` and `#newest`. */
   #characterCount = 0;
   #droppedLineCount = 0;
   #timer: NodeJS.Timeout | null = null;
@@ -35,7 +35,7 @@ export class LogPipe {
     this.#report = report ?? ((text) => this.notify(text));
   }
 
-  /** Takes whole lines. Once it drops any, it goes on until the queue has halved. */
+  /** Queues whole lines. Once the queue is full, drops lines until it is half empty. */
   write(text: string): void {
     if (this.#droppedLineCount === 0 && this.#characterCount < PIPE_CHARACTERS_MAX) {
       return this.notify(text);
@@ -56,7 +56,7 @@ export class LogPipe {
     this.#retryLater(1);
   }
 
-  /** Blocks while the reader makes progress, and so does every later write; for the exit. */
+  /** Flushes at exit, blocking as long as the reader makes progress. Later writes block too. */
   flush(): void {
     if (this.#state === 'abandoned') return;
     this.#state = 'exiting';
@@ -82,7 +82,7 @@ export class LogPipe {
     );
   }
 
-  /** Hands over as much as the relay takes; false if that is nothing. */
+  /** Passes as much to the relay as it accepts. Returns false if it accepted nothing. */
   #drain(): boolean {
     let hasWritten = false;
     do {

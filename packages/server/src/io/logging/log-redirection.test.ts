@@ -17,7 +17,7 @@ function open(t: TestContext, report?: (text: string) => void): LogRedirection {
   return new LogRedirection(fd, 'the file', report);
 }
 
-/** The disk is full in the middle of the second of four lines. */
+/** Writes four lines to a disk that fills up in the middle of the second. */
 function overfilled(t: TestContext, report?: (text: string) => void): LogRedirection {
   const output = open(t, report);
   const { writeSync } = fs;

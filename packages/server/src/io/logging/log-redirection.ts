@@ -44,7 +44,7 @@ export class LogRedirection {
     this.#reportDropped();
   }
 
-  /** False if the report is still due. */
+  /** Reports the number of dropped lines. Returns false if the report could not be written. */
   #reportDropped(): boolean {
     const count = this.#droppedLineCount;
     if (count === 0) return true;

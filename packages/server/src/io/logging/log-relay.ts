@@ -13,9 +13,9 @@ import fs from 'node:fs';
 import process from 'node:process';
 import { Worker, workerData } from 'node:worker_threads';
 
-/** A power of two, so that positions can overflow. */
+/** A power of two, so that the position counters can wrap around. */
 const RING_BYTES = 1 << 20;
-/** A pipe takes this much whole or not at all, so other writers cannot split such a line. */
+/** Pipe writes up to this size are atomic, so other writers cannot split such a line. */
 const WRITE_BYTES_MAX = 4096;
 const RETRY_MS_MAX = 50;
 /** A write that takes longer is considered blocked. */
@@ -56,7 +56,7 @@ export class LogRelay {
     }
   }
 
-  /** Changes whenever the reader takes something. */
+  /** A counter that changes whenever the reader consumes output. */
   get progress(): number {
     return Atomics.load(this.#relay.counters, Counter.REMOVED);
   }
@@ -65,7 +65,7 @@ export class LogRelay {
     return waitingBytes(this.#relay) === 0;
   }
 
-  /** Returns how many of the bytes it took. */
+  /** Returns the number of bytes accepted. */
   offer(bytes: Uint8Array): number {
     const { ring, counters } = this.#relay;
     const count = Math.min(bytes.length, RING_BYTES - waitingBytes(this.#relay));
@@ -80,8 +80,8 @@ export class LogRelay {
   }
 
   /**
-   * A process at its limit of threads or descriptors cannot start the thread. `offer` then writes,
-   * since that error must be logged too. False if there is nothing to replace.
+   * If the thread never started, makes `offer` write directly and returns true. This happens when
+   * the process is at its thread or descriptor limit, an error that must itself be logged.
    */
   replaceMissingThread(): boolean {
     const { counters } = this.#relay;
@@ -100,7 +100,7 @@ export class LogRelay {
   }
 }
 
-/** On Linux this gives a description of our own, which stays non-blocking. Otherwise null. */
+/** On Linux, reopens a pipe to get a private, non-blocking open file description. Else null. */
 function reopenPipe(fd: number): number | null {
   try {
     if (process.platform !== 'linux' || !fs.fstatSync(fd).isFIFO()) return null;
@@ -132,7 +132,7 @@ function writeSome(relay: Relay): boolean {
   try {
     count = fs.writeSync(relay.relayFd, bytes, 0, count);
   } catch (error) {
-    // After any other error the reader is gone, which must not end the server.
+    // Any other error means that the reader is gone, which must not stop the server.
     if ((error as NodeJS.ErrnoException).code === 'EAGAIN') return false;
   }
   Atomics.add(relay.counters, Counter.REMOVED, count);

@@ -36,7 +36,7 @@ export interface RouterOptions {
   readonly startMs: number;
 }
 
-/** An appender that writes, with the filters of all appenders on the way to it. */
+/** An appender that writes output, with the filters of all appenders that forward to it. */
 interface Leaf {
   readonly chains: readonly (readonly FilterPlan[])[];
   readonly layout: Layout;
@@ -51,7 +51,7 @@ interface Target {
 }
 
 const LEVELS = { debug: Level.DEBUG, info: Level.INFO, warn: Level.WARN, error: Level.ERROR };
-/** The lines of ZooKeeper's own configuration (operations.md 6.1 and 6.3). */
+/** The line format of ZooKeeper's default configuration (operations.md 6.1 and 6.3). */
 const DEFAULT_PATTERN = '%d [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n';
 const AUDIT_PATTERN = '%d %p %c{2}: %m%n';
 /** For events that would be lost because an appender is missing or not supported. */

@@ -16,11 +16,11 @@ export const LOG_THREAD_URL = import.meta.url;
 export const Backlog = {
   /** Commands that are queued or in progress. */
   COMMANDS: 0,
-  /** The characters in them. */
+  /** The number of characters in those commands. */
   CHARACTERS: 1,
-  /** Changes whenever the thread gets anything done, also within a command. */
+  /** Changes whenever the thread makes progress, even within a command. */
   PROGRESS: 2,
-  /** 1 once the main thread has taken the queued lines back. */
+  /** Set to 1 once the main thread has diverted the queued lines to standard error. */
   ABANDONED: 3,
 } as const;
 
@@ -28,7 +28,7 @@ export interface LogThreadData {
   readonly logFiles: readonly LogFilePlan[];
   readonly startMs: number;
   readonly backlog: Int32Array;
-  /** Takes text for standard error, which has one writer so that its losses are counted. */
+  /** Carries text for standard error, which has a single writer so that drops can be counted. */
   readonly diverted: MessagePort;
 }
 

@@ -15,7 +15,7 @@ export class LogWriter {
   readonly #files: readonly LogFilePlan[];
   readonly #divert: Divert;
   readonly #thread: Worker;
-  /** From the thread, for standard error. */
+  /** Carries text from the thread to standard error. */
   readonly #diverted = new MessageChannel();
   readonly #backlog = new Int32Array(new SharedArrayBuffer(4 * Object.keys(Backlog).length));
   /** The latest commands, including all that the thread has not finished. */
@@ -57,7 +57,7 @@ export class LogWriter {
     this.#post('reopen');
   }
 
-  /** Blocks until everything is written and compressed; for the end of the process. */
+  /** Blocks until everything is written and compressed. Call this at process exit. */
   flush(): void {
     if (this.#hasFailed) return;
     this.#post('close');
@@ -74,7 +74,7 @@ export class LogWriter {
     this.#takeBack(`Cannot flush the log files (writing stalled for ${STALL_MS_MAX} ms): ${rest}`);
   }
 
-  /** The lines that the thread is working on may reach their file as well. */
+  /** Diverts unfinished lines to standard error. Those in progress may reach their file too. */
   #takeBack(message: string): void {
     this.#hasFailed = true;
     Atomics.store(this.#backlog, Backlog.ABANDONED, 1);
@@ -86,7 +86,7 @@ export class LogWriter {
     }
   }
 
-  /** No events are delivered while the process exits. */
+  /** Polls the channel, because no message events are delivered while the process exits. */
   #receiveDiverted(): void {
     const next = () => receiveMessageOnPort(this.#diverted.port1);
     for (let one = next(); one !== undefined; one = next()) this.#divert(one.message as string);
@@ -97,7 +97,7 @@ export class LogWriter {
   }
 
   #post(command: LogCommand): void {
-    // Only when half are finished, so that a long queue is not moved for every line.
+    // Compact only once half are finished, so that a long queue is not shifted for every line.
     const unfinished = Atomics.load(this.#backlog, Backlog.COMMANDS);
     if (this.#posted.length > 2 * unfinished) this.#forgetFinished();
     this.#posted.push(command);
@@ -106,7 +106,7 @@ export class LogWriter {
     this.#thread.postMessage(command);
   }
 
-  /** Once overloaded, the backlog has to halve, so that the notices stay few. */
+  /** An overload lasts until the backlog has halved, which limits the number of notices. */
   #checkOverload(): boolean {
     const limit = BACKLOG_CHARACTERS_MAX / (this.#isOverloaded ? 2 : 1);
     const isOverloaded = Atomics.load(this.#backlog, Backlog.CHARACTERS) >= limit;

@@ -23,7 +23,7 @@ useWorkingDirectory();
 const PLAIN = logback('FileAppender', `<file>a.log</file>${ENCODER}`);
 const WINDOW = rolling('FixedWindow', 'old/a.%i', '<maxIndex>2</maxIndex>', bySize('2'));
 
-/** Files are last written at the start. */
+/** Creates the files, with `START_MS` as their modification time. */
 function seed(files: Record<string, string>): void {
   for (const [name, text] of Object.entries({ 'a.log': '', ...files })) {
     fs.writeFileSync(name, text);
@@ -31,7 +31,7 @@ function seed(files: Record<string, string>): void {
   }
 }
 
-/** Each word is a line. */
+/** Logs each word as a separate line. */
 async function log(
   fixture: LogFixture,
   words: string,

@@ -24,7 +24,7 @@ export interface RollingSurroundings {
   readonly onProgress?: () => void;
 }
 
-/** After a failed rollover. */
+/** The delay before a failed rollover is retried. */
 export const RETRY_MS = 60_000;
 
 export class RollingFile {
@@ -32,10 +32,10 @@ export class RollingFile {
   readonly #surroundings: RollingSurroundings;
   readonly #dated: DatedArchives | null = null;
   #active: ActiveFile;
-  /** An instant of the period that the active file belongs to. */
+  /** A timestamp within the period that the active file belongs to. */
   #periodMs: number;
   #nextPeriodMs = Infinity;
-  /** Of the active file within its period. */
+  /** The index of the active file within its period. */
   #index = 0;
   #nextSizeCheckMs = 0;
   #retryMs = 0;
@@ -62,7 +62,7 @@ export class RollingFile {
     return this.#active.path;
   }
 
-  /** The caller waits for one call before it makes the next. */
+  /** Calls must not overlap. */
   async write(lines: readonly string[], nowMs: number): Promise<void> {
     const { rolling } = this.#plan;
     if (rolling === null) return this.#active.write(lines.join(''));
@@ -84,7 +84,7 @@ export class RollingFile {
     this.#active.write(pending);
   }
 
-  /** The file may have been moved away; a new one gets its name. */
+  /** Reopens the file by name, creating a new one if it was moved away. */
   reopen(): void {
     this.#active.open();
   }
@@ -110,7 +110,7 @@ export class RollingFile {
     if (this.#dated === null) return;
     this.#periodMs = ms;
     this.#nextPeriodMs = this.#dated.nextPeriodMs(ms);
-    // Without a name of its own, the active file is the last uncompressed archive.
+    // With no file name configured and no compression, the last archive is the active file.
     const continues = this.#plan.path === null && this.#plan.rolling?.archives.compression === '';
     this.#index = Math.max(0, this.#dated.highestIndex(ms) + (continues ? 0 : 1));
   }
@@ -139,7 +139,7 @@ export class RollingFile {
     if (indexMax < indexMin) return fs.truncateSync(this.path);
     const stemOf = archiveNamer(archives);
     const nameOf = (index: number): string => stemOf(0, index) + archives.compression;
-    // Only up to the first gap: a rollover that fails again and again then deletes nothing more.
+    // Shift only up to the first gap, so that repeated failures delete no further archives.
     let last = indexMin;
     for (; hasEntry(nameOf(last)); last++) {
       if (this.#surroundings.isActive(nameOf(last))) {
@@ -156,7 +156,7 @@ export class RollingFile {
   #rollDated({ archives }: TimeRolling, dated: DatedArchives, nowMs: number): void {
     const isNewPeriod = nowMs >= this.#nextPeriodMs;
     if (isNewPeriod && dated.nameOf(nowMs, 0) === dated.nameOf(this.#periodMs, 0)) {
-      // The hour that repeats at the end of summer time.
+      // Do not roll over in the hour that repeats when daylight saving time ends.
       this.#nextPeriodMs = dated.nextPeriodMs(nowMs);
       return;
     }
@@ -178,7 +178,7 @@ export class RollingFile {
     this.#cleanLater(nowMs);
   }
 
-  /** Until it is compressed, the active file's content is in `plain`. */
+  /** Moves the active file to `plain`, and compresses it to `target` in the background. */
   #compressLater(plain: string, target: string): void {
     if (plain !== this.path) move(this.path, plain);
     const { onProgress } = this.#surroundings;
@@ -207,7 +207,7 @@ function isBefore(nowMs: number, deadlineMs: number, waitMs: number): boolean {
   return nowMs < deadlineMs && nowMs >= deadlineMs - waitMs;
 }
 
-/** `stem`, else `stem_1`, `stem_2` and so on, each followed by the suffix. */
+/** Returns the first unused name of `stem`, `stem_1`, `stem_2` and so on, plus the suffix. */
 function freeName(stem: string, suffix: string): string {
   let name = stem + suffix;
   for (let count = 1; hasEntry(name); count++) name = `${stem}_${count}${suffix}`;
@@ -229,7 +229,7 @@ function move(source: string, target: string): void {
     try {
       fs.unlinkSync(source);
     } catch (failure) {
-      // The copy would count as an archive, and each retry would push a real one out.
+      // Remove the copy: it would count as an archive, and each retry would evict a real one.
       fs.unlinkSync(target);
       throw failure;
     }

@@ -13,12 +13,12 @@ import type { Writable } from 'node:stream';
 import type { ListenKind, Output, SharedBytes } from '../../peer/api/ready.ts';
 import { piecewiseWriter } from './piecewise-writer.ts';
 
-/** Reads of bare sockets land here; the machine consumes or copies before the callback returns. */
+/** The read buffer of all plain TCP sockets. Its data is valid only during the read callback. */
 const sharedReadBuffer = Buffer.allocUnsafeSlow(64 * 1024);
 /** The same bytes as a Uint8Array: readers create many views, and those of a Buffer cost more. */
 const sharedReadBytes = new Uint8Array(sharedReadBuffer.buffer);
 
-/** A client's output buffer that grew beyond this is kept only while replies need it, bytes. */
+/** A client's output buffer above this size is kept only while replies need it. */
 const KEPT_OUTPUT_BYTES_MAX = 4096;
 /** Larger output is lent to the socket instead of being copied. */
 const LARGE_OUTPUT_BYTES = 64 * 1024;
@@ -29,15 +29,15 @@ const LINGER_MS = 5000;
 
 export interface ConnectionEvents {
   onBytes(connection: Connection, buffer: Uint8Array, start: number, end: number): void;
-  /** The network has taken all that was written. */
+  /** The socket has sent all queued output. */
   onDrained(connection: Connection): void;
-  /** The peer will send no more; the machine may still have an answer to write. */
+  /** The peer has half-closed; the state machine may still have a reply to write. */
   onEnded(connection: Connection): void;
-  /** Once, last of all. */
+  /** Called exactly once, after all other events. */
   onClosed(connection: Connection, reason: string): void;
 }
 
-/** A mostly empty buffer is not worth keeping while the socket has a backlog. */
+/** Whether to lend the buffer. A mostly empty one would waste memory in the socket's backlog. */
 function fillsLargeBuffer({ lane, bytes }: Output): boolean {
   const isLarge = lane === 'client' && bytes.position > LARGE_OUTPUT_BYTES;
   return isLarge && bytes.position * 4 > bytes.buffer.length;
@@ -85,12 +85,12 @@ export class Connection {
     return lane === 'client' && bytes.buffer.length > KEPT_OUTPUT_BYTES_MAX;
   }
 
-  /** The socket that a dial tries now; `attach` follows, or `cut`. */
+  /** Sets the socket of the current connection attempt. `attach` or `cut` is called later. */
   setDialing(socket: net.Socket): void {
     this.#dialing = socket;
   }
 
-  /** `readsShared`: a bare TCP socket that was made with `readOptions` of this connection. */
+  /** `readsShared` marks a plain TCP socket created with this connection's `readOptions`. */
   attach(socket: net.Socket, readsShared: boolean): void {
     this.#socket = socket;
     const isTlsClient = this.output.lane === 'client' && 'encrypted' in socket;
@@ -117,7 +117,7 @@ export class Connection {
     };
   }
 
-  /** Does what the machine asked for in this turn. */
+  /** Applies the output and flags that the state machine set in this turn. */
   flush(nowMs: number): void {
     const { output } = this;
     const socket = this.#socket;
@@ -137,7 +137,7 @@ export class Connection {
     if (!this.#isClosing) this.#setPaused(socket, output.pauseReading);
   }
 
-  /** Writes what the output holds. */
+  /** Writes the buffered output to the socket. */
   send(): void {
     const { output } = this;
     const sink = this.#sink;
@@ -170,13 +170,13 @@ export class Connection {
     }
   }
 
-  /** Closes at once; what was not written is dropped. `onClosed` follows. */
+  /** Closes immediately, discarding unsent output. `onClosed` follows. */
   cut(reason: string): void {
     if (this.#isClosed) return;
     this.#isClosing = true;
     this.#reason = reason;
     if (this.#socket !== null) {
-      // After a plain close, the kernel keeps megabytes of output for a client that does not read.
+      // Reset a stalled client: after a plain close, the kernel would keep megabytes of its output.
       const isStalled = this.output.lane === 'client' && this.output.unsentBytes > 0;
       const canReset = !('encrypted' in this.#socket || this.#socket.writableEnded);
       if (isStalled && canReset) this.#socket.resetAndDestroy();
@@ -222,7 +222,7 @@ export class Connection {
     if (isLent) this.#renewBuffer(this.#spares.pop());
   }
 
-  /** One gathering write. Only the bytes between the shared ones are copied. */
+  /** Sends the output in one vectored write. Only the bytes between shared ranges are copied. */
   #writeShared(sink: Writable, shared: readonly SharedBytes[]): void {
     const { output } = this;
     const own = output.bytes.toBytes();
@@ -240,7 +240,7 @@ export class Connection {
     output.unsentBytes = sink.writableLength;
   }
 
-  /** The buffer is reused after a complete write; otherwise the socket keeps it. */
+  /** Replaces the output buffer. After an incomplete write, the socket still owns the old one. */
   #renewBuffer(buffer: Uint8Array = new Uint8Array(FRESH_OUTPUT_BYTES)): void {
     const { bytes } = this.output;
     bytes.buffer = buffer;

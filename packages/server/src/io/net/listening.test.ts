@@ -9,7 +9,7 @@ import { describe, it } from 'node:test';
 import { isHiddenByLoopback, listenAt, localHost } from './listening.ts';
 import { NameResolver } from './name-resolver.ts';
 
-/** Of nobody (RFC 5737). */
+/** A documentation address that belongs to no host (RFC 5737). */
 const ELSEWHERE = '192.0.2.1';
 
 class ToldNames extends NameResolver {
@@ -26,7 +26,7 @@ class ToldNames extends NameResolver {
   }
 }
 
-/** Which of these addresses of the machine lead to whoever listens there. */
+/** Listens on `host`, and returns the loopback addresses at which the listener is reachable. */
 async function reached(host: string, resolver = new NameResolver()): Promise<string[]> {
   const server = net.createServer((socket) => socket.destroy());
   const { port } = await listenAt(server, { host, port: 0 }, resolver);

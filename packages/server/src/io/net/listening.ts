@@ -31,7 +31,7 @@ export async function listenAt(
   resolver = new NameResolver(),
   isWanted = (): boolean => true,
 ): Promise<net.AddressInfo> {
-  // Without a host Node takes both families, or IPv4 alone on a machine without IPv6.
+  // Without a host, Node listens on both families, or only on IPv4 if the machine has no IPv6.
   if (isEveryHost(host)) return await bind(server, options);
   const addresses = await resolver.resolve(host, { isOwn: true });
   if (!isWanted()) throw new Error('The listener is no longer needed');

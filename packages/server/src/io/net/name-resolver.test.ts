@@ -27,7 +27,7 @@ describe('NameResolver', () => {
   });
 });
 
-/** Two resolvers of one process, which know "zk" at 10.0.0.1; the test answers further lookups. */
+/** Two resolvers with "zk" cached as 10.0.0.1 in a shared cache. The test answers later lookups. */
 async function knownName() {
   const lookups: { resolve(found: string[]): void; reject(error: Error): void }[] = [];
   const cache = new NameCache(

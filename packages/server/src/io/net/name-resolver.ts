@@ -14,9 +14,9 @@ import dns from 'node:dns/promises';
 import net from 'node:net';
 import { unbracketed } from '@zabra/protocol';
 
-/** How long a lookup may delay callers for whom there is a known address. */
+/** How long a caller waits for a lookup before it falls back to the last known addresses. */
 const LOOKUP_WAIT_MS = 100;
-/** The names that were resolved least recently are forgotten. */
+/** The cache size. The least recently resolved names are evicted first. */
 const NAMES_MAX = 1024;
 
 type Addresses = readonly string[];
@@ -25,17 +25,17 @@ interface Known {
   readonly addresses: Addresses;
   /** DNS has since answered that the name does not exist. */
   isRemoved: boolean;
-  /** These addresses were used in place of an answer, and that was logged. */
+  /** Whether the fallback to these addresses has been logged. */
   isReported: boolean;
 }
 
 interface Lookup {
   readonly answer: Promise<Addresses>;
-  /** The same, but it rejects after LOOKUP_WAIT_MS. */
+  /** Like `answer`, but rejects after LOOKUP_WAIT_MS. */
   readonly prompt: Promise<Addresses>;
 }
 
-/** What the resolvers of a process share: listeners, dials and certificate checks use one name. */
+/** Shared by all resolvers, because listeners, dials and certificate checks use the same names. */
 export class NameCache {
   readonly known = new Map<string, Known>();
   readonly #lookups = new Map<string, Lookup>();
@@ -54,7 +54,7 @@ export class NameCache {
       const timer = setTimeout(reject, LOOKUP_WAIT_MS, late);
       void answer.then(resolve, reject).finally(() => clearTimeout(timer));
     });
-    // Callers without a known address wait only for `answer`.
+    // Avoid an unhandled rejection: callers without a known address await only `answer`.
     prompt.catch(() => undefined);
     this.#lookups.set(host, { answer, prompt });
     return { answer, prompt };
@@ -90,12 +90,12 @@ export class NameResolver {
   }
 
   /**
-   * Rejects with the reason why there is no address. With `isOwn`, for a listener, a name that was
-   * removed keeps its addresses too, since binding validates them.
+   * Resolves a host name, or rejects with the reason. With `isOwn` (for a listener), the last known
+   * addresses are used even if the name was removed from DNS, since binding validates them.
    */
   async resolve(host: string, { isOwn = false } = {}): Promise<Addresses> {
     const literal = unbracketed(host);
-    // No name has a colon; `net.isIP` would compile its pattern for IPv6 to find that out.
+    // Host names have no colons. Testing for one avoids compiling the IPv6 regex of `net.isIP`.
     if (literal.includes(':') || net.isIPv4(literal)) return [literal];
     const { answer, prompt } = this.#cache.lookUp(host);
     try {

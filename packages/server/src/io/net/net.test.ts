@@ -27,7 +27,7 @@ for (const sharedReads of [true, false]) {
   });
 }
 
-/** As behind TLS, without it. */
+/** A no-op preface, which exercises the code path of TLS connections without TLS. */
 const passing: Preface = (_kind, _way, socket, onReady) => onReady(socket, null);
 
 describe('Network, listening on every address', () => {

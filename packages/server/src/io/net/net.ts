@@ -128,24 +128,24 @@ export class Network {
     this.#resolver.resolve(host).catch(() => undefined);
   }
 
-  /** Does what the machine asked for on this output in this turn. */
+  /** Applies the output and flags that the state machine set for this connection in this turn. */
   flush(output: Output, nowMs: number): void {
     const connection = this.#connections.get(output);
     connection?.flush(nowMs);
     if (connection?.needsSweep === true) this.#unswept.add(connection);
   }
 
-  /** Writes what the output holds, in the middle of a turn; its flags wait for `flush`. */
+  /** Writes the buffered output in the middle of a turn. Its flags are applied only by `flush`. */
   send(output: Output): void {
     this.#connections.get(output)?.send();
   }
 
-  /** The connection has ended; its output is not touched any more. */
+  /** Unregisters a closed connection, so that its output is ignored from now on. */
   forget(connection: Connection): void {
     this.#connections.delete(connection.output);
   }
 
-  /** Cuts connections that do not finish closing, and frees buffers that are no longer needed. */
+  /** Destroys connections that are stuck closing, and frees buffers that are no longer needed. */
   sweep(nowMs: number): void {
     for (const connection of this.#unswept) {
       connection.checkLinger(nowMs);

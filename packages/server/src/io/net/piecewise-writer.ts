@@ -7,10 +7,10 @@
 
 import { Writable } from 'node:stream';
 
-/** The most that one TLS record holds. */
+/** The maximum payload of one TLS record. */
 const PIECE_BYTES_MIN = 16 * 1024;
 const PIECE_BYTES_MAX = 128 * 1024;
-/** Divided among the open sockets of this process. */
+/** The buffer budget, which is divided among the open sockets of this process. */
 const SHARED_BYTES = 4 << 20;
 
 let socketCount = 0;

@@ -11,11 +11,11 @@
 import type net from 'node:net';
 import type { LogSink } from '../logging/log-lines.ts';
 
-/** Log, watermark, snapshots, epochs, configuration and certificates, directories, name lookups. */
+/** Reserved for the log, watermark, snapshots, epochs, config, certificates, directories, DNS. */
 const FOR_FILES = 32;
-/** Members and probes are few, and are still admitted when clients are refused. */
+/** Reserved for members and probes, which are few and are admitted when clients are refused. */
 const FOR_MEMBERS = 16;
-/** With a low limit, most descriptors are still available to clients. */
+/** Caps the reserve, so that clients can use most descriptors even with a low limit. */
 const KEPT_PART_MAX = 1 / 3;
 const TELL_INTERVAL_MS = 10_000;
 
@@ -31,7 +31,7 @@ export class SocketGate {
     this.#log = log;
   }
 
-  /** False: the socket was closed. */
+  /** Returns whether the connection is admitted. If not, closes the socket. */
   admits(socket: net.Socket, whose: 'client' | 'member'): boolean {
     const kept = FOR_FILES + (whose === 'client' ? FOR_MEMBERS : 0);
     const from = this.#countMax - Math.min(kept, Math.floor(this.#countMax * KEPT_PART_MAX));

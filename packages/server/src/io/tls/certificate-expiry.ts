@@ -17,8 +17,8 @@ export interface Expiry {
 }
 
 /**
- * The earliest expiry among the server's own chain and the anchor above it. Other anchors may be
- * unused, so they count only if no anchor is above the chain, and then the longest-lived one does.
+ * Returns the earliest expiry among the server's chain and the trust anchor that issued it. If no
+ * anchor issued it, only the longest-lived anchor counts, because the others may be unused.
  */
 export function firstExpiry({ cert, ca }: SecureContextOptions): Expiry {
   const chain = certificatesIn(String(cert));

@@ -57,7 +57,7 @@ export function isNamed(certificate: X509Certificate, host: string): boolean {
 
 function hostNames(certificate: X509Certificate): string[] {
   const text = certificate.subjectAltName ?? `DNS:${commonName(certificate)}`;
-  // A name with odd characters is quoted there, and might hold what looks like another entry.
+  // Node quotes a name with special characters, which could contain what looks like another entry.
   if (text.includes('"')) return [];
   return text
     .split(', ')

@@ -13,7 +13,7 @@ import { certificateFields } from './x509-fields.ts';
 const CHAIN_LENGTH_MAX = 10;
 const MODULUS_BITS_MIN = 1024;
 const CURVE_BITS_MIN = 224;
-/** From a BEGIN line to the next marker. As for OpenSSL, a line that is commented out is none. */
+/** Matches from a BEGIN line to the next marker. Like OpenSSL, ignores a commented-out BEGIN. */
 const PEM_CERTIFICATE =
   /^-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----$[^-]*(?:-----END .*\n?)?/gm;
 
@@ -48,8 +48,8 @@ export function pathToAnchor(
 }
 
 /**
- * A CA, or a root from before extensions existed. OpenSSL also lets a trusted certificate issue
- * others if only its key usage says so.
+ * Whether the anchor is a CA, or a legacy root without extensions. OpenSSL is more lenient: it also
+ * accepts a trusted certificate as an issuer based on its key usage alone.
  */
 export function mayIssue(anchor: X509Certificate): boolean {
   if (anchor.ca) return true;
@@ -59,7 +59,7 @@ export function mayIssue(anchor: X509Certificate): boolean {
   );
 }
 
-/** Java's minimum sizes. OpenSSL's security level rounds in favour of the key. */
+/** Applies Java's minimum key sizes. OpenSSL's security level rounds a key's strength up. */
 export function hasWeakKey(certificate: X509Certificate): boolean {
   const details = orElse(undefined, () => certificate.publicKey.asymmetricKeyDetails);
   const { modulusLength = Infinity, namedCurve = '' } = details ?? {};
@@ -75,7 +75,7 @@ export function isInValidity({ validFrom, validTo }: X509Certificate): boolean {
   return Date.parse(validFrom) <= Date.now() && Date.now() <= Date.parse(validTo);
 }
 
-/** The certificate blocks of a PEM text, damaged ones too. */
+/** The certificate blocks of a PEM text, including damaged ones. */
 export function pemBlocks(pem: string): string[] {
   return pem.match(PEM_CERTIFICATE) ?? [];
 }
@@ -93,7 +93,7 @@ export function certificatesIn(pem: string): X509Certificate[] {
   return certificates;
 }
 
-/** For messages. */
+/** Formats the subject for messages. */
 export function subjectOf({ subject }: X509Certificate): string {
   // Node has no text for an empty subject.
   return `"${(subject ?? '').replaceAll('\n', ', ')}"`;

@@ -18,7 +18,7 @@ const MAPPINGS = '2.5.29.33';
 const CONSTRAINTS = '2.5.29.36';
 const INHIBIT_ANY_POLICY = '2.5.29.54';
 
-/** A quick test without parsing; it may say yes wrongly, but never no. */
+/** A quick test without parsing. It has false positives, but no false negatives. */
 export function mayConstrainPolicies({ raw }: X509Certificate): boolean {
   return raw.includes(Der.ofOid(CONSTRAINTS).encoded);
 }
@@ -46,7 +46,7 @@ function coveredBy(policies: readonly string[]): (policy: string) => boolean {
   return (policy) => policies.includes(policy) || policies.includes(ANY_POLICY);
 }
 
-/** The names that these policies have below a CA. */
+/** Applies a CA's policy mappings. If mapping is not allowed, mapped policies are dropped. */
 function mapped(valid: readonly string[], extensions: Extensions, isAllowed: boolean): string[] {
   const pairs = extensionValue(extensions, MAPPINGS)?.items() ?? [];
   return [...new Set(valid)].flatMap((policy) => {

@@ -14,7 +14,7 @@ function pair(type: string, tag: number, value: Uint8Array | string): Buffer {
   return der(0x30, derOid(type), der(tag, Buffer.from(value)));
 }
 
-/** A name of RDNs, each of pairs. */
+/** Encodes a distinguished name. Each RDN is a list of attribute type and value pairs. */
 function nameOf(...rdns: readonly (readonly Buffer[])[]): Buffer {
   return der(0x30, ...rdns.map((pairs) => der(0x31, ...pairs)));
 }

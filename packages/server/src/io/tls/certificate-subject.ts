@@ -17,7 +17,7 @@ import { X509_SCHEME } from '../../ops/x509-provider.ts';
 import { Der, Tag } from './der.ts';
 import { certificateFields } from './x509-fields.ts';
 
-/** RFC 2253's, and no others. */
+/** Exactly the attribute keywords that RFC 2253 defines. */
 const KEYWORDS: Readonly<Record<string, string>> = {
   '2.5.4.3': 'CN',
   '2.5.4.6': 'C',

@@ -1,6 +1,6 @@
 /**
- * Certificates for tests, made with nothing but Node: certificate authorities, and what they sign
- * (RFC 5280). The encoder shares no code with the server's reader.
+ * Generates test CAs and certificates (RFC 5280) using only Node's built-in modules. The encoder
+ * shares no code with the server's parser.
  */
 
 import crypto from 'node:crypto';
@@ -8,7 +8,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { javaHost } from '@zabra/protocol';
 
-/** One value of DER. */
+/** Encodes one DER value. */
 export function der(tag: number, ...contents: readonly Uint8Array[]): Buffer {
   const content = Buffer.concat(contents);
   const { length } = content;
@@ -27,7 +27,7 @@ export function derInteger(value: number): Buffer {
   return der(0x02, Buffer.alloc((digits[0] ?? 0) < 0x80 ? 0 : 1), digits);
 }
 
-/** UTCTime, or GeneralizedTime with the tag 0x18, that many days from now. */
+/** Encodes the time `days` from now as UTCTime, or as GeneralizedTime if `tag` is 0x18. */
 export function derTime(days: number, tag = 0x17): Buffer {
   const text = new Date(Date.now() + days * DAY_MS).toISOString().replaceAll(/[-:T]|\.\d+/g, '');
   return der(tag, Buffer.from(tag === 0x17 ? text.slice(2) : text));
@@ -45,7 +45,7 @@ export function derOid(text: string): Buffer {
   return der(0x06, Buffer.from(bytes));
 }
 
-/** Attributes as (type, value), one to an RDN, values as UTF8String. */
+/** Attributes as (type, value), one per RDN. Values are encoded as UTF8String. */
 export type Subject = readonly (readonly [type: string, value: string])[];
 
 export function derName(subject: Subject): Buffer {
@@ -142,12 +142,12 @@ export class Holder {
     this.der = this.issuer.signed(body, hash);
   }
 
-  /** Its certificate. */
+  /** The certificate in PEM format. */
   get pem(): string {
     return pemOf('CERTIFICATE', this.der);
   }
 
-  /** Its key, encrypted if there is a password, and its certificate. */
+  /** The key and the certificate in PEM format. The key is encrypted if a password is given. */
   keyAndCertificate(password?: string): string {
     const cipher = password === undefined ? {} : { cipher: 'aes-256-cbc', passphrase: password };
     return `${this.key.export({ type: 'pkcs8', format: 'pem', ...cipher })}${this.pem}`;
@@ -200,7 +200,7 @@ function addressBytes(ip: string): Buffer {
   return Buffer.from(groups.map((group) => group.padStart(4, '0')).join(''), 'hex');
 }
 
-/** Written to a file of its own below the directory; returns its name. */
+/** Writes the text to a file in the directory, and returns the file's path. */
 export function writePem(directory: string, name: string, text: string | Buffer): string {
   const file = path.join(directory, name);
   fs.writeFileSync(file, text);

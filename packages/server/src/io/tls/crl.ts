@@ -25,11 +25,11 @@ import { isSignedBy } from './x509-signature.ts';
 
 /** ReasonFlags as 16 bits: keyCompromise (bit 1) to aACompromise (bit 8). */
 export const ALL_REASONS = 0x7f80;
-/** In the first byte of KeyUsage. */
+/** The cRLSign bit in the first byte of KeyUsage. */
 const CRL_SIGN = 0x02;
-/** A few milliseconds of parsing; the server goes on serving between them. */
+/** Parsing yields to the event loop after this many entries, which take a few milliseconds. */
 const ENTRIES_PER_TURN = 500;
-/** reasonCode and invalidityDate: a listed certificate is revoked, whatever they say. */
+/** reasonCode and invalidityDate. A listed certificate is revoked regardless of their values. */
 const ENTRY_EXTENSIONS = ['2.5.29.21', '2.5.29.24'];
 const PEM_CRL = /-----BEGIN X509 CRL-----([^-]*)-----END/;
 
@@ -44,19 +44,19 @@ const Scope = {
 export interface DistributionPoint {
   readonly names: readonly Der[];
   readonly urls: readonly string[];
-  /** The reasons for which its list is responsible. */
+  /** The revocation reasons that this distribution point's CRL covers. */
   readonly reasons: number;
 }
 
 export interface Crl {
   readonly thisUpdateMs: number;
   readonly nextUpdateMs: number;
-  /** Its IssuingDistributionPoint extension. */
+  /** The CRL's IssuingDistributionPoint extension. */
   readonly scope: Der | undefined;
   readonly serials: ReadonlySet<string>;
 }
 
-/** Where the issuer of a certificate publishes its lists, without indirect ones. */
+/** Returns the certificate's CRL distribution points, except those for indirect CRLs. */
 export function distributionPoints(certificate: X509Certificate): DistributionPoint[] {
   const { extensions } = certificateFields(certificate.raw);
   const points = extensionValue(extensions, Oid.CRL_DISTRIBUTION_POINTS)?.items() ?? [];
@@ -69,7 +69,7 @@ export function distributionPoints(certificate: X509Certificate): DistributionPo
     });
 }
 
-/** Reads DER or PEM. Throws unless it is a complete list of that issuer. */
+/** Parses DER or PEM. Throws unless the file is a full CRL from `issuer`. */
 export async function readCrl(file: Buffer, issuer: X509Certificate): Promise<Crl> {
   const [body, algorithm, signature] = encodedItems(derOf(file));
   if (body === undefined || algorithm === undefined || signature === undefined) throw malformed();
@@ -96,8 +96,8 @@ export async function readCrl(file: Buffer, issuer: X509Certificate): Promise<Cr
 }
 
 /**
- * The reasons for which the list is authoritative for this certificate, found at that point.
- * Throws if it is not current, or covers other certificates.
+ * Returns the revocation reasons that the CRL covers for this certificate and distribution point.
+ * Throws if the CRL is not current, or if the certificate is outside its scope.
  */
 export function coveredReasons(
   { thisUpdateMs, nextUpdateMs, scope }: Crl,
@@ -134,7 +134,7 @@ function derOf(file: Buffer): Buffer {
 
 function checkIssuer(name: Buffer, issuer: X509Certificate): void {
   const { subject, extensions } = certificateFields(issuer.raw);
-  // As text, since a CA may encode one name with different string types.
+  // Compare the names as text, since a CA may encode one name with different string types.
   const [found, expected] = [name, subject.encoded].map((der) => distinguishedName(der));
   if (found === null || found?.toLowerCase() !== expected?.toLowerCase()) {
     throw new Error('it names another issuer');

@@ -7,8 +7,9 @@
 import { certificatesIn, isInValidity, pemBlocks } from './certificate-path.ts';
 
 /**
- * Only blocks that we have read, so that OpenSSL trusts the same certificates. If all have expired
- * they stay, and admit nobody: without a truststore, Node would trust the public CAs.
+ * Returns the blocks that parse and are valid now, so that OpenSSL trusts the same certificates as
+ * we do. If there are none, returns `pem` unchanged: expired anchors admit no peer, whereas an
+ * empty truststore would make Node trust the public CAs.
  */
 export function currentAnchors(pem: string): string {
   const isCurrent = certificatesIn(pem).map(isInValidity);
@@ -16,7 +17,7 @@ export function currentAnchors(pem: string): string {
   return blocks.length === 0 ? pem : blocks.join('');
 }
 
-/** Until `currentAnchors` has another result; Infinity for never. */
+/** The delay until the result of `currentAnchors` changes; Infinity if it never does. */
 export function nextChangeMs(pem: string): number {
   const times = certificatesIn(pem).flatMap(({ validFrom, validTo }) => [validFrom, validTo]);
   const delays = times.map((time) => Date.parse(time) + 1 - Date.now());

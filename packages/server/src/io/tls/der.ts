@@ -20,16 +20,16 @@ export const Tag = {
   BMP_STRING: 0x1e,
   SEQUENCE: 0x30,
   SET: 0x31,
-  /** Plus the field number: a context-specific field with a primitive value. */
+  /** A primitive context-specific field. Add the field number to get the tag. */
   PRIMITIVE_FIELD: 0x80,
-  /** Plus the field number: a context-specific field that contains other values. */
+  /** A constructed context-specific field. Add the field number to get the tag. */
   FIELD: 0xa0,
 } as const;
 
 const CONSTRUCTED = 0x20;
 const CLASS_MASK = 0xc0;
 const TYPE_MASK = 0x1f;
-/** An identifier octet, and a length of up to four bytes after its own size. */
+/** An identifier octet, a length-of-length octet, and up to four length octets. */
 const HEADER_BYTES_MAX = 6;
 
 /** The parts of the library that its type declarations omit. */
@@ -106,7 +106,7 @@ export class Der {
   content(tag: number): Buffer {
     const { value } = this.#node;
     if (this.tag !== tag || Array.isArray(value)) throw malformed();
-    // The library decodes this one string type.
+    // node-forge decodes BMPString, unlike the other string types, so encode it again.
     if (tag === Tag.BMP_STRING) return Buffer.from(value, 'utf16le').swap16();
     return Buffer.from(value, 'latin1');
   }

@@ -27,7 +27,7 @@ describe('a Java keystore', () => {
       assert.ok(isKeyStore(bytes));
       const found = read(bytes, PASSWORD);
       assert.match(typeof found === 'string' ? found : found.cert, /^-----BEGIN CERTIFICATE-----/);
-      // Throws unless the certificate is that of the key.
+      // Throws unless the certificate matches the key.
       createSecureContext(typeof found === 'string' ? { ca: found } : found);
     });
 

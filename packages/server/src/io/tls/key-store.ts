@@ -31,13 +31,13 @@ interface Contents {
 const TRUSTED_KEY_USAGE = '2.16.840.1.113894.746875.1.1';
 const JKS_MAGIC = 0xfeedfeed;
 const JKS_VERSION = 2;
-/** A PKCS12 file has a length in the long form; a text that starts with "0" does not. */
+/** The long-form bit of a DER length. It distinguishes PKCS12 from text that starts with "0". */
 const LONG_FORM = 0x80;
 const JKS_KEY_ENTRY = 1;
 const DIGEST_BYTES = 20;
 const WRONG_PASSWORD = 'the password is wrong, or the file is damaged';
 
-/** Whether it is one of Java's, and not PEM. */
+/** Whether the bytes are a Java keystore (JKS or PKCS12) rather than PEM. */
 export function isKeyStore(bytes: Buffer): boolean {
   if (bytes.length < 4) return false;
   return (
@@ -93,7 +93,7 @@ function textOf(certificates: readonly X509Certificate[]): string {
   return certificates.map(String).join('');
 }
 
-/** The certificate and its issuers. Of a CA that was renewed, the valid certificate is taken. */
+/** Returns the certificate and its issuers. For a renewed CA, prefers the valid certificate. */
 function chainOf(own: X509Certificate, all: readonly X509Certificate[]): X509Certificate[] {
   const chain = [own];
   for (let last = own; !last.checkIssued(last); ) {
@@ -140,7 +140,7 @@ function readPkcs12(bytes: Buffer, password: string): Contents {
   };
 }
 
-/** The library's own encoder would change the parameters of the signature algorithm. */
+/** Rebuilds a certificate. node-forge's encoder would alter the signature algorithm parameters. */
 function reassembled(signedPart: Buffer, signature: string): Buffer {
   const body = Der.parse(signedPart);
   const algorithm = body.at(body.at(0).tag === Tag.FIELD ? 2 : 1);
@@ -157,7 +157,7 @@ function pkcs12Failure({ message }: Error, password: string): string {
   return /password|MAC/i.test(message) ? WRONG_PASSWORD : message;
 }
 
-/** Numbers are big-endian; a text is its length in two bytes and then UTF-8. */
+/** Parses JKS. Integers are big-endian; a string is a two-byte length followed by UTF-8. */
 function readJks(bytes: Buffer, password: string): Contents {
   const secret = Buffer.from(password, 'utf16le').swap16();
   const end = bytes.length - DIGEST_BYTES;
@@ -196,8 +196,8 @@ function readJks(bytes: Buffer, password: string): Contents {
 }
 
 /**
- * EncryptedPrivateKeyInfo: after its algorithm, an octet string of salt, key and digest. The key is
- * masked by digests, each of the password and the one before; the salt comes before the first.
+ * Decrypts a JKS EncryptedPrivateKeyInfo, whose octet string holds the salt, the key and a digest.
+ * Each keystream block is the digest of the password and the previous block (initially the salt).
  */
 function unprotected(info: Buffer, secret: Buffer): Buffer {
   const data = Der.parse(info).at(1).content(Tag.OCTET_STRING);

@@ -17,7 +17,7 @@ export class LastGoodTrust {
   readonly #warn: (message: string) => void;
   readonly #files: readonly string[];
   #pem: string | null = null;
-  /** The files' content when `#pem` was taken: decrypting a store blocks for long. */
+  /** The files' content when `#pem` was loaded. Avoids slow, blocking decryption if unchanged. */
   #content: string | null = null;
 
   constructor(settings: TlsTrust, warn: (message: string) => void) {
@@ -42,7 +42,7 @@ export class LastGoodTrust {
     for (const file of this.#files) fs.unwatchFile(file, this.#read);
   }
 
-  /** Returns why the file was not applied, or null. As at a port, the first may be damaged. */
+  /** Reloads; returns the error or null. As on TLS ports, only the first load tolerates damage. */
   readonly #read = (): string | null => {
     const { prefix, trustFile, trustPassword } = this.#settings;
     try {
@@ -59,7 +59,7 @@ export class LastGoodTrust {
   };
 }
 
-/** Empty if it cannot be read; the reader of the store then says why. */
+/** Returns an empty string if the file is unreadable; loading the store then reports the error. */
 function contentOf(file: string): string {
   return orElse('', () => fs.readFileSync(file, 'base64'));
 }

@@ -46,7 +46,7 @@ export function ocspRequest(link: Link): Buffer {
   return sequence(sequence(sequence(sequence(id)))).encoded;
 }
 
-/** Throws unless the response is authentic, current, and knows the certificate. */
+/** Throws unless the response is authentic, current, and has a status for the certificate. */
 export function ocspStatus(bytes: Buffer, link: Link): Status {
   const basic = basicResponse(Der.parse(bytes));
   const data = basic.at(0);

@@ -35,7 +35,7 @@ export function checkConstraints(path: readonly Link[], validated: readonly Link
   }
 }
 
-/** `depth` is the number of CAs below it. */
+/** `depth` is the number of CAs below `issuer` in the chain. */
 function checkIssuer(issuer: X509Certificate, depth: number): void {
   if (!issuer.ca) throw new Error('it is not a CA');
   const { extensions } = certificateFields(issuer.raw);

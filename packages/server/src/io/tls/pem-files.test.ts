@@ -203,7 +203,7 @@ describe('PemFiles', () => {
     await until(() => /^info .*"CN=server"/.test(seat.log.at(-1) ?? ''));
     assert.notEqual(await hello(seat, alice), '<hello>');
     assert.equal(await hello(seat, stranger), '<hello>');
-    // Who is in stays in.
+    // Established connections keep working.
     old.write('still');
     assert.equal(String((await once(old, 'data'))[0]), '<still>');
     old.destroy();

@@ -16,7 +16,7 @@ import { isKeyStore, readKeyEntry, readTrustedEntries } from './key-store.ts';
 
 /** How often the files are polled. */
 export const POLL_MS = 2000;
-/** Several files may change in succession, and one may be partly written. */
+/** The delay before a reload: several files may change in turn, and one may be partly written. */
 const SETTLE_MS = 300;
 const RETRY_MS_MAX = 3_600_000;
 const NO_KEY = 'it holds no key and certificate in PEM form';
@@ -24,7 +24,7 @@ const ENCRYPTED = /-----BEGIN ENCRYPTED PRIVATE KEY-----|^Proc-Type: 4,ENCRYPTED
 const MARKER = /(?:BEGIN|END)\s+(?:TRUSTED |X509 )?CERTIFICATE(?! REQUEST)|^-----B[A-Z ]*$/m;
 /** A certificate whose first line is commented out, or any other comment line. */
 const COMMENT = /^(?:#|;|\/\/)(?:.*-----BEGIN .*\n[^-]*-----END )?.*/gm;
-/** Keys of 1024 bits and more, as in Java. Node 20 has this level by default, Node 24 a higher. */
+/** Allows keys of 1024 bits or more, as Java does. Node 20 defaults to this; Node 24 is higher. */
 const SECURITY_LEVEL = '@SECLEVEL=1';
 
 export interface PemListener {
@@ -63,7 +63,7 @@ export class PemFiles {
       const reason = reasonOf(error as Error, String(own.key));
       throw unusable(keyFile, `${prefix}keyStore.location`, reason);
     }
-    // Node takes an empty text for "no key".
+    // Node would accept an empty string as "no key".
     if (certificatesIn(own.cert).length === 0) {
       throw unusable(keyFile, `${prefix}keyStore.location`, NO_KEY);
     }
@@ -96,7 +96,7 @@ export class PemFiles {
     return truststoreDamage(String(ca), this.#settings);
   }
 
-  /** Why the own certificate has expired, or its chain is not valid yet; null if neither. */
+  /** A message if the server's certificate has expired or its chain is not yet valid; else null. */
   staleness({ cert }: SecureContextOptions): string | null {
     const own = notYetValid(String(cert)) ?? new X509Certificate(String(cert));
     const { validFrom, validTo } = own;
@@ -129,7 +129,7 @@ export class PemFiles {
   #reloadIn(delayMs: number, listener: PemListener): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
-      // Whatever the files hold, it must not stop a running server.
+      // Invalid file contents must never stop a running server.
       try {
         this.#reload(listener);
       } catch (error) {
@@ -138,7 +138,7 @@ export class PemFiles {
     }, delayMs).unref();
   }
 
-  /** Only what has changed counts: an old fault in one file must not hold up the other. */
+  /** Checks only what changed, so that an old fault in one file does not block the other file. */
   #newFault(context: SecureContextOptions): string | null {
     const damage = context.ca === this.#loaded?.ca ? null : this.#damage(context);
     if (context.cert === this.#loaded?.cert) return damage;
@@ -168,7 +168,7 @@ export class PemFiles {
   }
 }
 
-/** Says which part of a PEM truststore OpenSSL skips; null if it reads all of it. */
+/** Describes the part of a PEM truststore that OpenSSL skips; null if it skips nothing. */
 export function truststoreDamage(
   pem: string,
   { trustFile, prefix }: Pick<TlsIdentity, 'trustFile' | 'prefix'>,
@@ -218,7 +218,7 @@ interface OwnIdentity {
 
 interface Authorities {
   readonly ca: string;
-  /** As in Java, every certificate is a trust anchor, also one that is not self-signed. */
+  /** As in Java, every certificate is a trust anchor, even if it is not self-signed. */
   readonly allowPartialTrustChain: true;
 }
 
@@ -249,7 +249,7 @@ export function readAuthorities(file: string, store: string, password: StorePass
   return { ca, allowPartialTrustChain: true };
 }
 
-/** Without the byte order marks and indentation that editors and templates leave. */
+/** Decodes PEM text, removing the byte order marks and indentation from editors and templates. */
 function pemText(bytes: Buffer): string {
   const isUtf16 = bytes[0] === 0xff && bytes[1] === 0xfe;
   return bytes

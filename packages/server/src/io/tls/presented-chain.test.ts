@@ -22,7 +22,7 @@ function chainOf(issuer: Holder, sent: readonly Holder[]): string {
   return issuer.issue({ subject: [[CN, 'alice']] }) + sent.map(({ pem }) => pem).join('');
 }
 
-/** The name, the issuers that are sent, whether it is admitted, and the calls that may leak. */
+/** Columns: test name, issuers sent, whether the peer is admitted, number of leaking calls. */
 const ROWS: readonly (readonly [string, readonly Holder[], boolean, number])[] = [
   ['in order', [lower, upper], true, 0],
   ['in order, with the root', [lower, upper, ours], true, 0],

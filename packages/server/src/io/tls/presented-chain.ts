@@ -19,11 +19,11 @@ import { certificatesIn, pathToAnchor } from './certificate-path.ts';
 type Certificates = readonly X509Certificate[];
 
 const REMEMBERED_MAX = 4096;
-/** A refused peer may correct its chain, but may also retry forever with the same one. */
+/** How long a refused chain stays cached. The peer may fix its chain, or retry with it forever. */
 const REFUSED_MS = 10 * 60_000;
 
 interface Reading {
-  /** Parsed certificates take several times the memory. */
+  /** Stored as DER, because parsed certificates take several times the memory. */
   readonly encoded: readonly Buffer[];
   readonly atMs: number;
   untilMs: number;
@@ -56,7 +56,7 @@ export function guardAgainstCycles(socket: TLSSocket): void {
   });
 }
 
-/** OpenSSL's lookup ignores key usage, case and spacing. */
+/** Whether OpenSSL might pick `issuer`. Its lookup ignores key usage, case and spacing. */
 function mayFollow(certificate: X509Certificate, issuer: X509Certificate): boolean {
   const folded = (name = '') => name.toLowerCase().replaceAll(/[\s\\]/g, '');
   const isNamed = folded(certificate.issuer) === folded(issuer.subject);
@@ -72,9 +72,9 @@ export function peerCertificate(socket: TLSSocket): X509Certificate | undefined 
 }
 
 /**
- * The peer's certificate, then at least those of its issuers that `pathToAnchor` needs. Only for a
- * chain that OpenSSL has validated against `anchors`. `otherAnchors` are those of a second
- * truststore, for which the result must serve as well.
+ * Returns the peer's certificate, followed by at least the issuers that `pathToAnchor` needs.
+ * OpenSSL must have validated the chain against `anchors`. If `otherAnchors` is given, the result
+ * also includes the issuers needed for that second truststore.
  */
 export function presentedChain(
   socket: TLSSocket,
@@ -88,7 +88,7 @@ export function presentedChain(
   if (own === undefined) return [];
   const stores = otherAnchors === undefined ? [anchors] : [anchors, otherAnchors];
   const needed = linked.slice(0, Math.max(1, ...stores.map((one) => pathLength(linked, one))));
-  // An issuer that is in the truststore may have come from there.
+  // An issuer that is in the truststore may have been added by Node, not sent by the peer.
   const isSent = needed.slice(1).every(({ raw }) => !anchors.some((one) => one.raw.equals(raw)));
   const isComplete = stores.every((one) => pathLength(needed, one) >= 0);
   return isSent && isComplete ? needed : wholeChain(socket, own, stores);
@@ -114,15 +114,15 @@ function linkedChain(socket: TLSSocket): Certificates {
 }
 
 /**
- * How many of the first certificates form the path, or -1. Node takes the first issuer that fits by
- * name, so if that one is valid, it is also the first valid one among all that were sent.
+ * Returns how many leading certificates form the path, or -1. Node picks the first issuer whose
+ * name matches, so if that issuer is valid, it is also the first valid one that the peer sent.
  */
 function pathLength(linked: Certificates, anchors: Certificates): number {
   const path = pathToAnchor(linked, anchors);
   return path?.every(({ certificate }, index) => certificate === linked[index]) ? path.length : -1;
 }
 
-/** What the holder of that certificate sent on this connection or on an earlier one. */
+/** Returns the full chain that was sent with `own`, on this connection or an earlier one. */
 function wholeChain(
   socket: TLSSocket,
   own: X509Certificate,
@@ -134,7 +134,7 @@ function wholeChain(
   const earlier = remembered.get(key);
   remembered.delete(key);
   const reading = earlier && Date.now() < earlier.untilMs ? earlier : read(socket, stores);
-  // A certificate without issuers does not leak.
+  // Reading a chain without issuers leaks no memory, so it needs no caching.
   if (reading.encoded.length > 1) remembered.set(key, reading);
   const [oldest = ''] = remembered.keys();
   if (remembered.size > REMEMBERED_MAX) remembered.delete(oldest);

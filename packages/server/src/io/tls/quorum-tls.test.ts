@@ -71,7 +71,7 @@ interface Server {
   readonly log: string[];
 }
 
-/** Answers `<...>` to what it is told. Null speaks no TLS at all. */
+/** Starts a server that echoes its input as `<...>`. With null `changes`, it uses no TLS. */
 async function server(
   changes: Partial<QuorumTlsSettings> | null = {},
   host = '127.0.0.1',
@@ -95,7 +95,7 @@ function answers({ world }: Server): void {
   };
 }
 
-/** What one server hears from the other: its answer, or why there is none. */
+/** Sends a message from one server to the other. Returns the reply or the reason for failure. */
 async function talk(from: Server, to: Server, host = '127.0.0.1'): Promise<string> {
   answers(to);
   const { machine } = from.world;
@@ -150,7 +150,7 @@ describe('QuorumTls', () => {
     });
   }
 
-  /** Who says why: the one that dials, or the one that accepts. */
+  /** Refused connections. The fourth column is the side that logs why: dialing or accepting. */
   const cut: readonly (readonly [
     string,
     Partial<QuorumTlsSettings> | null,

@@ -99,7 +99,7 @@ function ocsp(options: OcspOptions = {}): Source {
   return (own) => makeOcsp(own, options);
 }
 
-/** Has the name of the root, and another key. */
+/** A CA with the root's name but a different key. */
 function impostor(): Holder {
   return new Authority('Root');
 }

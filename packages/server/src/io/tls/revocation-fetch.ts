@@ -5,7 +5,7 @@
 
 import fs from 'node:fs/promises';
 
-/** Java's default for a list and for a responder. */
+/** Java's default timeout for CRL downloads and OCSP requests. */
 const FETCH_MS_MAX = 15_000;
 /** About 600,000 entries. */
 const CRL_BYTES_MAX = 32 * 1024 * 1024;

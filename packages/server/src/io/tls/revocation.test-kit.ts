@@ -50,7 +50,7 @@ interface Signing {
 
 export interface CrlOptions extends Signing {
   readonly revoked?: readonly Holder[];
-  /** Entries for other certificates, before those. */
+  /** The number of entries for unrelated certificates, listed before `revoked`. */
   readonly otherCount?: number;
 }
 

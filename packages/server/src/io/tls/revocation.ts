@@ -24,9 +24,12 @@ import { fetchCrl, fetchOcsp } from './revocation-fetch.ts';
 
 /** As in Java. */
 const CRL_CACHE_MS = 30_000;
-/** A peer may give up before a source's timeout, and must get another one's answer next time. */
+/**
+ * How long an unresponsive source is avoided. A peer may give up before the fetch times out, so its
+ * next attempt must use another source.
+ */
 const SILENT_MS = 60_000;
-/** A firewall, a missing host or a gateway fails late, but before our own timeout. */
+/** A slower failure, as from a firewall, a missing host or a gateway, counts as a timeout. */
 const SLOW_FAILURE_MS = 2000;
 
 export class Revocation {

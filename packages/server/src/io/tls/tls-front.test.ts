@@ -169,7 +169,7 @@ describe('TlsFront, a secure port', () => {
     const silent = [await seat.world.connect(), await seat.world.connect()];
     assert.notEqual(await hello(seat, alice), '<hello>');
     assert.match(seat.log.at(-1) ?? '', /2 handshakes are already in progress/);
-    // After a while the oldest makes room, long before its own time is over.
+    // The oldest silent connection is soon evicted, long before its handshake would time out.
     const gone = silent.map((socket) => once(socket.resume(), 'close'));
     const untilMs = performance.now() + 8000;
     while ((await hello(seat, alice)) !== '<hello>') {
@@ -213,7 +213,7 @@ describe('TlsFront, a unified port', () => {
     plain.write('r');
     assert.equal(String((await once(plain, 'data'))[0]), '<r>');
     plain.destroy();
-    // A client behind a relay that hands on one byte at a time.
+    // The client connects through a relay that forwards one byte at a time.
     const relay = net.createServer((near) => {
       const far = net.connect({ port: seat.world.port, host: '127.0.0.1', noDelay: true });
       near.on('data', (chunk: Buffer) => {

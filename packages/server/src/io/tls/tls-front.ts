@@ -143,7 +143,7 @@ export class TlsFront {
     clearTimeout(this.#anchorTimer);
   }
 
-  /** For new connections; again whenever a trust anchor expires or becomes valid. */
+  /** Applies the context to new connections. Reruns when an anchor expires or becomes valid. */
   #use(loaded: SecureContextOptions): void {
     this.#context = withCurrentAnchors(loaded);
     this.#server.setSecureContext(this.#context);
@@ -155,7 +155,7 @@ export class TlsFront {
     this.trust.setAnchors(current);
     clearTimeout(this.#anchorTimer);
     const nextMs = Math.min(nextChangeMs(all), TIMER_MS_MAX);
-    // An anchor may have changed its validity while the context was built.
+    // An anchor may have expired or become valid while the context was being built.
     const delayMs = currentAnchors(all) === current ? nextMs : 0;
     this.#anchorTimer = setTimeout(() => this.#use(loaded), delayMs).unref();
   }
@@ -304,7 +304,7 @@ function withCurrentAnchors(loaded: SecureContextOptions): SecureContextOptions 
   return all === '' ? loaded : { ...loaded, ca: currentAnchors(all) };
 }
 
-/** OpenSSL also accepts a client's key that is only for key agreement, though it has signed. */
+/** Whether the key usage allows signing. OpenSSL would also accept a key-agreement-only key. */
 function maySign({ raw }: X509Certificate): boolean {
   return orElse(false, () => permitsUsage(certificateFields(raw).extensions, DIGITAL_SIGNATURE));
 }

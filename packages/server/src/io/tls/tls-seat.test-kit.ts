@@ -86,7 +86,7 @@ export function connect({ world }: Seat, pem: string | null, more: tls.Connectio
   });
 }
 
-/** What the server answers to "hello"; the reason when it does not. */
+/** Sends "hello", and returns the server's reply or the reason why there was none. */
 export async function hello(seat: Seat, pem: string | null, more: tls.ConnectionOptions = {}) {
   const socket = connect(seat, pem, more);
   let reason = 'closed';
@@ -115,7 +115,7 @@ export async function until(holds: () => boolean): Promise<void> {
   assert.ok(holds(), 'timed out');
 }
 
-/** Ends what each test of a file has opened, and removes the files of all. */
+/** Registers hooks that close everything after each test, and remove the files after the last. */
 export function useSeats(): void {
   afterEach(async () => {
     for (const front of fronts) front.close();

@@ -87,7 +87,7 @@ export function unsignedOf(integer: Der): number {
   return Number.parseInt(integer.content(integer.tag).toString('hex'), 16);
 }
 
-/** Whether the key may be used so: `bit` is in the first byte of KeyUsage. */
+/** Whether the key usage is permitted. `bit` is a mask for the first byte of KeyUsage. */
 export function permitsUsage(extensions: Extensions, bit: number): boolean {
   const [usage = 0] = extensionValue(extensions, Oid.KEY_USAGE)?.bits() ?? [bit];
   return (usage & bit) !== 0;

@@ -7,7 +7,7 @@ import { constants, type KeyObject, verify } from 'node:crypto';
 import { orElse } from '../../config/attempt.ts';
 import { type Der, Tag } from './der.ts';
 
-/** By OID. The key decides between RSA, ECDSA and DSA; EdDSA has no separate hash. */
+/** Hashes by signature OID. The key selects RSA, ECDSA or DSA; EdDSA has no separate hash. */
 const SIGNATURE_HASHES: ReadonlyMap<string, string | null> = new Map([
   ['1.2.840.113549.1.1.5', 'sha1'],
   ['1.2.840.113549.1.1.14', 'sha224'],
@@ -52,7 +52,7 @@ export function isSignedBy({ body, algorithm, signature }: Signed, key: KeyObjec
   const hash = hashOf(algorithm);
   if (hash === undefined) throw new Error(`its signature algorithm ${oid} is not accepted`);
   const padding = oid === RSA_PSS ? { padding: constants.RSA_PKCS1_PSS_PADDING } : {};
-  // OpenSSL reports an error when the key is of another type than the algorithm.
+  // OpenSSL reports an error if the key type does not match the algorithm.
   return orElse(false, () => verify(hash, body, { key, ...padding }, signature.bits()));
 }
 

@@ -24,13 +24,13 @@ export interface CutCounts {
 
 export class DiskFile {
   sizeBytes = 0;
-  /** Null while the disk has not damaged it. */
+  /** Null if no damage has been injected. */
   damage: FileDamage | null = null;
   #bytes: Uint8Array = new Uint8Array(CAPACITY_BYTES_MIN);
   #durableSizeBytes = 0;
   /** Invariant: the same length as `#bytes`, and zero after `#durableSizeBytes`. */
   #durable: Uint8Array = new Uint8Array(CAPACITY_BYTES_MIN);
-  /** Indexes of sectors in which the two may differ, apart from the length. */
+  /** Indexes of the sectors in which visible and durable contents may differ, ignoring length. */
   #dirty = new Set<number>();
 
   /** True if nothing is dirty, so that all bytes would survive a power failure. */
@@ -43,12 +43,12 @@ export class DiskFile {
     return this.#bytes.length + this.#durable.length;
   }
 
-  /** As a process sees it. */
+  /** The file size that a process sees, after any injected truncation. */
   get visibleBytes(): number {
     return Math.min(this.sizeBytes, this.damage?.sizeBytesMax ?? this.sizeBytes);
   }
 
-  /** As a process reads it; throws for an unreadable block. */
+  /** Reads the bytes with any injected damage applied. Throws for an unreadable block. */
   read(position: number, target: Uint8Array): number {
     const end = Math.min(position + target.length, this.visibleBytes);
     if (end <= position) return 0;
@@ -57,12 +57,12 @@ export class DiskFile {
     return end - position;
   }
 
-  /** The content now; not to be changed, and good only until the next change. */
+  /** A read-only view of the current contents, valid until the next change. */
   content(): Uint8Array {
     return this.#bytes.subarray(0, this.sizeBytes);
   }
 
-  /** What a power cut that keeps nothing unsynced would leave; as `content`. */
+  /** Like `content`, but as it would be after a power cut that loses all unsynced changes. */
   durableContent(): Uint8Array {
     return this.#durable.subarray(0, this.#durableSizeBytes);
   }
@@ -75,7 +75,7 @@ export class DiskFile {
     this.#soil(position, position + bytes.length);
   }
 
-  /** Makes the file at least that long, with zeros. */
+  /** Extends the file with zeros to at least `bytes`. */
   grow(bytes: number): void {
     if (bytes <= this.sizeBytes) return;
     // Only the length becomes unsynced. Any truncated tail was marked dirty by the truncation.
@@ -127,13 +127,13 @@ export class DiskFile {
     return Math.min(Math.max(between, low), Math.max(before, after));
   }
 
-  /** The new bytes reach the medium up to `bytes` of the sector. */
+  /** Makes the first `bytes` bytes of the sector durable. */
   #settle(sector: number, bytes: number): void {
     const start = sector * SECTOR_BYTES;
     this.#durable.set(this.#bytes.subarray(start, start + bytes), start);
   }
 
-  /** The new bytes reach the medium for one part of the sector only, its front or its back. */
+  /** Simulates a torn write: only the start or only the end of the sector becomes durable. */
   #tear(sector: number, prng: Prng): void {
     const start = sector * SECTOR_BYTES;
     const cut = prng.below(SECTOR_BYTES - 1) + 1;
@@ -152,7 +152,7 @@ export class DiskFile {
     }
   }
 
-  /** Capacity is a whole number of sectors, so that a sector is never cut by the end. */
+  /** Grows the buffers. Their capacity is always a whole number of sectors. */
   #reserve(bytes: number): void {
     if (bytes <= this.#bytes.length) return;
     let capacity = this.#bytes.length;

@@ -8,25 +8,25 @@ import type { Prng } from '@zabra/protocol';
 import { type CutCounts, DiskFile } from './disk-file.ts';
 
 interface Change {
-  /** Name that goes away, or null. */
+  /** The name that is removed, or null. */
   readonly from: string | null;
-  /** Name that comes, or null. */
+  /** The name that is added, or null. */
   readonly to: string | null;
   readonly file: DiskFile | null;
 }
 
 export class DiskNames {
-  /** Insertion order, which depends on the requests alone. */
+  /** In insertion order, which is deterministic because it depends only on the requests. */
   readonly files = new Map<string, DiskFile>();
   #durable = new Map<string, DiskFile>();
   #unsynced: Change[] = [];
 
-  /** The names that a power cut that keeps nothing unsynced would leave. */
+  /** The files that would remain after a power cut that loses all unsynced changes. */
   get durableFiles(): ReadonlyMap<string, DiskFile> {
     return this.#durable;
   }
 
-  /** An existing file of that name is emptied and stays the same file, unless it is damaged. */
+  /** Creates a file. An existing file is truncated in place, or replaced if it is damaged. */
   create(name: string): DiskFile {
     const found = this.files.get(name);
     if (found !== undefined && found.damage === null) {
@@ -53,7 +53,7 @@ export class DiskNames {
     this.#durable.set(name, file);
   }
 
-  /** Removes it immediately and durably. */
+  /** Removes the file immediately and durably. */
   drop(name: string): void {
     this.files.delete(name);
     this.#durable.delete(name);
