@@ -10,7 +10,7 @@ import { connect, isZooKeeperError, type Stat, type ZooKeeperClient } from '@zab
 import { catchUp } from './catch-up.ts';
 import { waitFor } from './wait-for.ts';
 
-/** A loop in the background whose failure is kept until somebody asks. */
+/** A background loop whose failure is stored until the caller checks for it. */
 export class Work {
   readonly #done: Promise<void>;
   #failure: unknown = null;
@@ -64,7 +64,7 @@ export class LastingClient {
     return new LastingClient(zk, name);
   }
 
-  /** Runs the call until a server has answered it; for calls that may be repeated. */
+  /** Retries an idempotent call until a server answers it. */
   async insist<T>(call: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
@@ -83,8 +83,8 @@ export class LastingClient {
 }
 
 /**
- * The only writer of one znode: each write names the version before it, so that a write that was
- * acknowledged and is lost, or one that was applied twice, shows at the next one.
+ * The only writer of one znode. Each write is conditional on the previous version, so the next
+ * write detects one that was acknowledged but lost, or applied twice.
  */
 export class Register {
   readonly path: string;
@@ -129,10 +129,10 @@ export class Register {
     }
   }
 
-  /** The answer was lost: either nothing happened or exactly the one write. */
+  /** Resolves a lost reply: the write must have been applied once or not at all. */
   async #find(attempted: number): Promise<void> {
     this.unknown++;
-    // What the lost connection sent either stands before this sync at the leader, or is refused,
+    // A request from the lost connection either reaches the leader before this sync, or is refused
     // because the session has moved.
     await this.#client.insist(() => this.#client.zk.sync(this.path));
     const { data, stat } = await this.#client.insist(() => this.#client.zk.getData(this.path));
@@ -164,7 +164,7 @@ export class OneShotWatcher {
     this.work = new Work(() => this.#follow());
   }
 
-  /** The register is written no more: every write must have been told of. */
+  /** Call after the last write to the register: the watcher must see the final version. */
   async end(): Promise<void> {
     const { path, version } = this.#register;
     await waitFor(`a watch on ${path} to tell of version ${version}`, QUIET_MS_MAX, () => {
@@ -196,7 +196,7 @@ export class OneShotWatcher {
     }
   }
 
-  /** Another server may be behind the event that the last one has told of. */
+  /** Catches up after a reconnect: the new server may lag behind the last event received. */
   async #read(watch: () => void): Promise<{ readonly stat: Stat }> {
     const { zk, states } = this.#client;
     return await this.#client.insist(async () => {
@@ -247,11 +247,11 @@ export class Sequence {
   }
 }
 
-/** A lasting watch over a sequence: gaps between connections only, and nothing twice. */
+/** A persistent watch on a sequence: no duplicate events, and gaps only between connections. */
 export class LastingWatcher {
   readonly #client: LastingClient;
   readonly #sequence: Sequence;
-  /** Numbers of created znodes as they were told, by connection. */
+  /** The numbers of the created znodes in event order, by connection. */
   readonly #told = new Map<number, number[]>();
   work = IDLE;
   #close: () => Promise<void> = async () => {};
@@ -310,7 +310,7 @@ export class LastingWatcher {
   }
 }
 
-/** An ephemeral that must be the same one at the end. */
+/** An ephemeral znode that must survive the whole drill. */
 export class Ephemeral {
   readonly path: string;
   readonly #client: LastingClient;

@@ -39,7 +39,7 @@ async function withClient<T>(
   }
 }
 
-/** All running members at the same zxid with the same tree. */
+/** Waits until all running members have the same zxid and the same tree. */
 async function waitUntilEqual(ensemble: TestEnsemble, timeoutMs = 20_000): Promise<void> {
   await waitFor('equal trees on all members', timeoutMs, async () => {
     const views = await Promise.all(ensemble.healthPorts.map(readQuorum));
@@ -202,7 +202,7 @@ describe('a member that was offline', { concurrency: 1 }, () => {
       await withClient(`127.0.0.1:${leader.clientPort}`, async (client) => {
         await client.create('/many');
         await follower.end('SIGKILL');
-        // More than the committed log holds: a snapshot has to do.
+        // Write more than the committed log holds, to force a snapshot sync.
         for (let index = 0; index < 700; index++) await client.create(`/many/n-${index}`, 'x');
         follower.start();
         await follower.waitUntilServing();

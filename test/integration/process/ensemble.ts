@@ -12,7 +12,7 @@ import { waitFor } from './wait-for.ts';
 
 export interface EnsembleOptions {
   readonly kinds: readonly ServerKind[];
-  /** Sids of those that observe; all others vote. */
+  /** The sids of the observers; all other members vote. */
   readonly observers?: readonly number[];
   /** Names or addresses at which the others reach a member; 127.0.0.1 if there are none. */
   readonly hostsOf?: (sid: number) => readonly string[];
@@ -21,9 +21,9 @@ export interface EnsembleOptions {
   readonly syncLimit?: number;
   /** Variables of every server's environment. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** With the AdminServer of each, at `adminPorts`. */
+  /** Enables each server's AdminServer, at `adminPorts`. */
   readonly withAdmin?: boolean;
-  /** With ZooKeeper's port for Prometheus of each, at `metricsPorts`. */
+  /** Enables each server's ZooKeeper-style Prometheus port, at `metricsPorts`. */
   readonly withMetrics?: boolean;
   /** Lines added to every zoo.cfg. */
   readonly extra?: readonly string[];
@@ -33,8 +33,8 @@ const PORTS_PER_SERVER = 6;
 const PROVIDER = 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider';
 
 /**
- * Lines for tests that are not about the detection of failures: a server that the machine holds up
- * for some seconds is not taken for dead, while members say to each other what they always say.
+ * Configuration for tests that are not about failure detection: a server that stalls for a few
+ * seconds is not declared dead, and members still exchange their usual messages.
  */
 export const PATIENT: readonly string[] = ['zabra.failureDetectionMs=20000'];
 
@@ -119,7 +119,7 @@ export class TestEnsemble {
     return this.servers.map((server) => `127.0.0.1:${server.clientPort}`).join(',');
   }
 
-  /** Resolves once all servers serve. If one does not, none is left to hold up the test's end. */
+  /** Resolves once all servers are serving. On failure, stops them all so the test can exit. */
   async start(timeoutMs = 60_000): Promise<void> {
     for (const server of this.servers) server.start();
     try {
@@ -130,7 +130,7 @@ export class TestEnsemble {
     }
   }
 
-  /** The server that leads, once one does. */
+  /** Waits for a leader and returns it. */
   async leader(timeoutMs = 30_000): Promise<ServerProcess> {
     return await waitFor('a leader', timeoutMs, async () => {
       for (const server of this.servers) {
@@ -141,8 +141,8 @@ export class TestEnsemble {
   }
 
   /**
-   * Runs `use` with the servers, which it has to start; ends them afterwards, and prints their logs
-   * if it fails.
+   * Runs `use`, which must start the servers. Stops them afterwards, and prints their logs if `use`
+   * fails.
    */
   static async run(
     options: EnsembleOptions,
@@ -158,7 +158,7 @@ export class TestEnsemble {
     }
   }
 
-  /** Ends all servers and removes their files; with `failed` the logs are printed first. */
+  /** Stops all servers and removes their files; with `failed`, prints their logs first. */
   async end(failed = false): Promise<void> {
     if (failed) {
       for (const server of this.servers) {

@@ -3,7 +3,7 @@
 import { connect } from 'node:net';
 import { runningMs } from './running-clock.ts';
 
-/** A server that runs answers at once; one that is stopped is asked as well, again and again. */
+/** Short, because a running server answers at once and suspended servers are polled too. */
 const DEADLINE_MS = 2000;
 
 export function askWord(port: number, word: string): Promise<string> {

@@ -27,7 +27,7 @@ describe('one server with data and two new ones', { concurrency: 1 }, () => {
         for (const sids of order) {
           const next = servers.filter((_, index) => sids.includes(index + 1));
           for (const server of next) server.start();
-          // One alone is no quorum, and has nothing to wait for.
+          // A single server has no quorum and will not serve, so do not wait for it.
           if (next.length > 1) await Promise.all(next.map((one) => one.waitUntilServing()));
         }
         await Promise.all(servers.map((server) => waitForData(server, '/old')));
@@ -99,7 +99,7 @@ async function loseVolume(server: ServerProcess): Promise<void> {
   rmSync(dataOf(server), { recursive: true });
 }
 
-/** As a server alone, on its own directory and port. */
+/** Runs the server standalone, with its own directory and port, and writes `path`. */
 async function writeAlone(server: ServerProcess, path: string): Promise<void> {
   const { configFile, logFile, clientPort } = server;
   const lines = readFileSync(configFile, 'utf8')

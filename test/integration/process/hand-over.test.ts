@@ -17,12 +17,12 @@ import { UnbrokenWriter } from './unbroken-writer.ts';
 import { waitFor } from './wait-for.ts';
 import { longestGapMs } from './writer.ts';
 
-/** Of writes. On a loaded machine; an election in Apache's time would take longer in itself. */
+/** The write pause allowed on a loaded machine. An election with Apache's timing takes longer. */
 const GAP_MS_MAX = 3000;
 const DEADLINE_MS = 30_000;
 const WRITES = 100;
 const ATTEMPTS = 5;
-/** 128 and the signal's number. */
+/** 128 plus the signal number. */
 const SIGTERM_EXIT = 143;
 const ZXIDS_PER_EPOCH = 1000;
 
@@ -31,11 +31,11 @@ interface Scene {
   readonly leader: ServerProcess;
   readonly followers: readonly ServerProcess[];
   readonly writers: readonly UnbrokenWriter[];
-  /** Of an idle client of the leader. */
+  /** An idle client connected to the leader. */
   readonly guest: ZooKeeperClient;
 }
 
-/** Runs `act` under load, and judges what the clients saw of it. */
+/** Runs `act` under load, and checks what the clients observed. */
 async function underLoad(
   act: (scene: Scene) => Promise<void>,
   extra: readonly string[] = [],
@@ -75,8 +75,8 @@ async function metricsOf(ensemble: TestEnsemble, server: ServerProcess): Promise
 }
 
 /**
- * Has `act` move the leadership away from `leader`. That gives the others a second for it, which a
- * pause of the machine may exceed: then it says so, leads on, and is asked again.
+ * Runs `act` to transfer leadership away from `leader`. A transfer times out after a second, which
+ * a machine stall may exceed. The leader then logs this and keeps leading, and `act` is retried.
  */
 async function moveLead({ ensemble, leader }: Scene, act: () => Promise<void>): Promise<void> {
   const isMoved = async () => (await ensemble.leader()) !== leader;
@@ -93,13 +93,13 @@ async function moveLead({ ensemble, leader }: Scene, act: () => Promise<void>): 
   assert.fail(`The leader leads on after ${ATTEMPTS} attempts`);
 }
 
-/** Another one leads, and by a hand-over, not by an election. */
+/** Asserts that another server became leader by a transfer, not by an election. */
 async function assertHandedOver({ ensemble, leader, followers }: Scene): Promise<ServerProcess> {
   const next = await ensemble.leader(DEADLINE_MS);
   assert.notEqual(next, leader);
   await waitForLine(leader, /Leaving LEADING: transferred leadership to \d/);
   for (const server of followers) {
-    // Somebody may lead while the other one does not serve its clients yet.
+    // Poll: the new leader may be up before the other follower serves its clients.
     for (const line of [/^zabra_hand_overs 1(\.0)?$/m, /^zabra_client_pause_ms_count 1(\.0)?$/m]) {
       await waitFor(`${line} in the metrics`, DEADLINE_MS, async () =>
         line.test(await metricsOf(ensemble, server)),
@@ -109,7 +109,7 @@ async function assertHandedOver({ ensemble, leader, followers }: Scene): Promise
   return next;
 }
 
-/** The client of the server that led is still there, by the connection that it had. */
+/** Asserts that the old leader's client kept its session and its connection. */
 async function assertGuestStayed({ guest }: Scene, states: readonly string[]): Promise<void> {
   assert.equal((await guest.exists('/guest'))?.ephemeralOwner, guest.sessionId);
   assert.deepEqual(states, []);
@@ -123,7 +123,7 @@ describe('SIGTERM to the leader of three', { concurrency: 1 }, () => {
       const session = guest.sessionId;
       assert.equal(await leader.end('SIGTERM'), SIGTERM_EXIT);
       await assertHandedOver(scene);
-      // Its own clients have to go elsewhere, with their sessions.
+      // The old leader's clients must move their sessions to another server.
       guest.updateServerList(ensemble.connectString);
       const stat = await waitFor('the client of the old leader to be back', DEADLINE_MS, () =>
         guest.exists('/guest').catch(() => null),
@@ -140,7 +140,7 @@ describe('SIGTERM to the leader of three', { concurrency: 1 }, () => {
 interface Way {
   readonly name: string;
   readonly act: (leader: ServerProcess, follower: ServerProcess) => Promise<void>;
-  /** The follower that `act` is given is to lead then. */
+  /** Whether the follower passed to `act` must become the leader. */
   readonly isToFollower: boolean;
 }
 
@@ -185,7 +185,7 @@ describe('leadership moves among three servers that keep running', { concurrency
         const { leader, followers, guest } = scene;
         const states: string[] = [];
         guest.onState((state) => states.push(String(state)));
-        // Left to itself the leader chooses the largest sid of those that are up to date.
+        // By default the leader picks the up-to-date follower with the highest sid.
         const [first] = followers as [ServerProcess];
         await moveLead(scene, () => act(leader, first));
         const next = await assertHandedOver(scene);
@@ -224,7 +224,7 @@ describe('an epoch of three that runs out of zxids', { concurrency: 1 }, () => {
         assert.match(leader.log(), /2\d\d zxids of this epoch are left: a new epoch begins/);
         assert.match(leader.log(), /Leaving LEADING: transferred leadership to \d/);
         assert.equal(await ensemble.leader(), leader);
-        // The next epoch may end while it is asked.
+        // Poll: the new epoch may also end while the metrics are being read.
         await waitFor('the zxids that are left', DEADLINE_MS, async () => {
           const metrics = await metricsOf(ensemble, leader);
           const left = Number(/^zabra_zxids_left ([\d.]+)$/m.exec(metrics)?.[1]);

@@ -15,7 +15,7 @@ import { namedBy, writeNames } from './test-names.ts';
 import { waitFor } from './wait-for.ts';
 
 const PROBES = ['/live', '/started', '/ready', '/quorum', '/metrics'];
-/** What a probe may take at most: Kubernetes' own default is a second. */
+/** The time limit for a probe; Kubernetes' default is one second. */
 const PROBE_MS_MAX = 1000;
 /** A probe that waited for a quorum or for the disk would never be answered. */
 const DEADLINE_MS = 20_000;

@@ -31,7 +31,7 @@ export class HealthyServer {
     await this.#ensemble.end(this.#failures > 0);
   }
 
-  /** Runs what misbehaves, then asks whether server and client are as well as before. */
+  /** Runs a misbehaving client, then checks that server and healthy client are unaffected. */
   async check(run: (port: number) => Promise<void>): Promise<void> {
     this.#failures++;
     const session = this.#client.sessionId;

@@ -11,7 +11,7 @@ import { ChangingEnsemble } from './changing-ensemble.ts';
 import type { TestEnsemble } from './ensemble.ts';
 import { ServerProcess } from './server-process.ts';
 
-/** Starts a server of its own, beside the ensemble, that is configured so; ends it at the end. */
+/** Runs `use` with an extra server, configured by `myid` and `lines`, then stops that server. */
 export async function withImpostor(
   ensemble: TestEnsemble,
   myid: number,
@@ -52,7 +52,7 @@ export function lineOf(sid: number, [client, quorum, election]: readonly number[
   return `server.${sid}=127.0.0.1:${quorum}:${election}:participant;127.0.0.1:${client}`;
 }
 
-/** The files of another ensemble, which has been through that many epochs. */
+/** Runs `use` with the data of another ensemble that has been through `epochs` epochs. */
 export async function foreignData(
   epochs: number,
   use: (data: string) => Promise<void>,

@@ -20,7 +20,7 @@ import { waitFor } from './wait-for.ts';
 const DEADLINE_MS = 60_000;
 const PORTS_PER_SERVER = 4;
 const SIDS = [1, 2, 3] as const;
-/** The same address, as three people write it. */
+/** Three spellings of the same address. */
 const SPELLED = ['[::1]', '[0:0:0:0:0:0:0:1]', '[0000::0001]'] as const;
 const SUPER: Identity = { scheme: 'digest', auth: 'super:secret' };
 const SUPER_DIGEST = `super:${createHash('sha1').update(SUPER.auth).digest('base64')}`;
@@ -53,7 +53,7 @@ class Ensemble {
     return `server.${sid}=${host}:${quorum}:${election}:${role};${host}:${client}`;
   }
 
-  /** From the files that the server had at first. */
+  /** Starts the server from its original configuration. */
   start(sid: number): void {
     const lines = [
       `dataDir=${join(this.directory, `${sid}`, 'data')}`,
@@ -73,7 +73,7 @@ class Ensemble {
     this.servers[sid - 1]?.start();
   }
 
-  /** Probes say that it is in step, and a client of it alone can write. */
+  /** Checks that the server's probe reports ready and that a client can write through it. */
   async serves(sid: number): Promise<void> {
     await waitFor(`server ${sid} to be ready`, DEADLINE_MS, async () => {
       const response = await fetch(`http://[::1]:${this.#port(sid, 3)}/quorum`).catch(() => null);
@@ -114,7 +114,7 @@ describe('an IPv6-only ensemble with TLS between its members', () => {
       });
       await operator.reconfig({ joining: [ensemble.line(1, '[::1]', 'observer')] });
       await operator.close();
-      // One after another, while the others go by the new configuration.
+      // Restart one at a time, while the others use the new configuration.
       for (const sid of SIDS) {
         await ensemble.servers[sid - 1]?.end('SIGTERM');
         ensemble.start(sid);

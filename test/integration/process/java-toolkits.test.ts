@@ -28,7 +28,7 @@ function filesOf(history: string, kind: 'log.' | 'snapshot.'): string[] {
 
 const newest = (history: string): string => filesOf(history, 'snapshot.').toSorted().at(-1) ?? '';
 
-/** Znodes in no order, since Java's have none, and without times that it took. */
+/** The exit code and output, without timings, sorted because Java's znode order is arbitrary. */
 function said(command: string, args: readonly string[]): readonly unknown[] {
   const { stdout, status } = spawnSync(command, args, { cwd: directory, encoding: 'utf8' });
   const text = stdout.replace(/ in \d+\.\d+ seconds/g, '').replace(/"timestamp":\d+/, '');

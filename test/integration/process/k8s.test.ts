@@ -17,7 +17,7 @@ import { waitFor } from './wait-for.ts';
 
 const FIVE = ['zabra', 'zabra', 'zabra', 'zabra', 'zabra'] as const;
 
-/** The command as an operator of that ensemble gives it. */
+/** Runs `zabra k8s` as an operator of the ensemble would. */
 async function k8s(ensemble: ChangingEnsemble, ...args: readonly string[]): Promise<Ran> {
   const file = join(ensemble.directory, 'password');
   writeFileSync(file, `${SUPER.auth.toString().replace('super:', '')}\n`);
@@ -96,7 +96,7 @@ describe('zabra k8s', { concurrency: 1 }, () => {
       const first = await k8s(ensemble, 'backup', ...wish);
       assert.equal(first.code, 0, first.text);
       await zk.setData('/kept', 'after');
-      // Their names differ by seconds and zxids.
+      // Backup names contain the time in seconds and the zxid, so they differ.
       const second = await k8s(ensemble, 'backup', ...wish);
       assert.equal(second.code, 0, second.text);
       const foreign = await k8s(ensemble, 'backup', ...wish, '--source', 'other');

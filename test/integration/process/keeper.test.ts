@@ -28,7 +28,7 @@ async function withEnsemble(
 const to = ({ clientPort }: ServerProcess): Promise<ZooKeeperClient> =>
   connect(`127.0.0.1:${clientPort}`, { sessionTimeoutMs: 10_000 });
 
-/** Everything that the extensions can do, once; leaves some of it below /k. */
+/** Uses each extension once, and leaves some znodes below /k. */
 async function work(zk: ZooKeeperClient): Promise<void> {
   assert.equal(await zk.keeper.createIfNotExists('/k'), '/k');
   assert.equal(await zk.keeper.createIfNotExists('/k', 'ignored'), '/k');
@@ -129,7 +129,7 @@ it('without the extensions, a server disconnects on them but reads a log with th
       plain.keeper.removeRecursive('/k'),
       (error) => isZooKeeperError(error) && error.code === 'UNIMPLEMENTED',
     );
-    // The connection is gone with that.
+    // The unimplemented request closed the connection.
     await using again = await to(server);
     assert.notEqual(await again.exists('/k/kept'), null);
   });

@@ -6,7 +6,7 @@ import type { TestEnsemble } from './ensemble.ts';
 import { askSrvr } from './four-letter-word.ts';
 import { waitFor } from './wait-for.ts';
 
-/** Small enough that creating them is no large operation itself. */
+/** Small enough that creating a batch is not itself a large operation. */
 const BATCH = 100;
 const BATCHES_IN_FLIGHT = 10;
 
@@ -36,7 +36,7 @@ export async function expireLargeSession(ensemble: TestEnsemble, count: number):
       return nodes !== null && Number(nodes) < BATCH ? true : null;
     });
   }
-  // A write after it carries a digest that every member checks.
+  // The next write carries a digest that every member checks.
   const client = await connect(ensemble.connectString);
   await client.delete('/large').finally(() => client.close());
   for (const [index, server] of ensemble.servers.entries()) {

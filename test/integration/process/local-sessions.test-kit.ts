@@ -14,10 +14,10 @@ import { waitFor } from './wait-for.ts';
 
 const SESSION_TIMEOUT_MS = 10_000;
 const DEADLINE_MS = 30_000;
-/** Of a session that nobody pings: it must be counted before it ends. */
+/** The timeout of a session without pings; long enough to count the session before it expires. */
 const SILENT_TIMEOUT_MS = 6000;
 
-/** One leader and its followers, by the words that they answer. */
+/** The leader and its followers, as reported by four-letter words. */
 interface Roles {
   readonly leader: ServerProcess;
   readonly followers: readonly ServerProcess[];
@@ -46,11 +46,11 @@ export async function drillLocalSessions(kinds: readonly ServerKind[]): Promise<
   }
 }
 
-/** What does not depend on whether sessions can become global. */
+/** The checks that apply whether or not sessions can be upgraded to global. */
 async function drillCommon(server: ServerProcess, { leader, followers }: Roles): Promise<void> {
   const path = `/common-${server.clientPort}`;
   const first = await join(server);
-  // What others have done before must be known here.
+  // This server must have applied the earlier writes of other clients.
   await catchUp(first);
   const zxid = await askSrvr(server.clientPort, 'Zxid');
   await first.close();
@@ -62,7 +62,7 @@ async function drillCommon(server: ServerProcess, { leader, followers }: Roles):
   await zk.multi([{ op: 'create', path: `${path}/m` }]);
   await zk.sync();
   const written = await askSrvr(server.clientPort, 'Zxid');
-  // Nobody else knows it.
+  // No other server knows the local session.
   for (const other of [leader, ...followers]) {
     if (other !== server) await assertExpired(join(other, zk));
   }
@@ -74,7 +74,7 @@ async function drillCommon(server: ServerProcess, { leader, followers }: Roles):
   assert.equal(await askSrvr(server.clientPort, 'Zxid'), written);
 }
 
-/** A session ends on its server when nothing is heard of it. */
+/** Checks that a silent local session expires on its server. */
 async function drillExpiry(server: ServerProcess): Promise<void> {
   const silent = await RawClient.withSession(server.clientPort, SILENT_TIMEOUT_MS);
   await waitForSessions(server, { local: 1, global: 0 });
@@ -115,7 +115,7 @@ async function drillRefusal(server: ServerProcess, { leader }: Roles): Promise<v
     { op: 'create', path: `${path}-plain` },
     { op: 'create', path, ephemeral: true },
   ]);
-  // In a multi the leader's own words are the answer, and it knows only the sessions of its own.
+  // For a multi the error comes from the leader, which knows only its own local sessions.
   const wanted = server === leader ? 'EPHEMERALONLOCALSESSION' : 'SESSIONEXPIRED';
   assert.equal(await codeOf(batch), wanted);
   await zk.create(path, 'not ephemeral');
@@ -123,7 +123,7 @@ async function drillRefusal(server: ServerProcess, { leader }: Roles): Promise<v
   await zk.close();
 }
 
-/** On that server alone; `from` is whose session is taken over. */
+/** Connects to this server only. With `from`, takes over that client's session. */
 function join({ clientPort }: ServerProcess, from?: ZooKeeperClient): Promise<ZooKeeperClient> {
   return connect(`127.0.0.1:${clientPort}`, {
     sessionTimeoutMs: SESSION_TIMEOUT_MS,
@@ -131,7 +131,7 @@ function join({ clientPort }: ServerProcess, from?: ZooKeeperClient): Promise<Zo
   });
 }
 
-/** A session is counted, or counted no more, a moment after its client was answered. */
+/** Polls the session counts, which change shortly after the client gets its reply. */
 async function waitForSessions(
   { clientPort }: ServerProcess,
   wanted: { readonly local: number; readonly global: number },

@@ -16,10 +16,10 @@ import { Writer } from './writer.ts';
 
 const DEADLINE_MS = 60_000;
 const SESSION_TIMEOUT_MS = 10_000;
-/** `commitLogCount` has no smaller value than 500. */
+/** The minimum `commitLogCount` is 500. */
 const MORE_THAN_MEMORY_HOLDS = 4000;
 const DATA = 'x'.repeat(500);
-/** Log files of any size; they roll every half megabyte, so that several are read. */
+/** Sync from log files of any size, and roll them every 512 KiB so that several are read. */
 const LOG_FILES = ['snapshotSizeFactor=0', 'txnLogSizeLimitInKb=512', 'preAllocSize=64'];
 
 async function metric(port: number, name: string): Promise<number> {
@@ -68,7 +68,7 @@ async function writeMany(zk: ZooKeeperClient): Promise<void> {
   }
 }
 
-/** How a member was brought in step since its log was so long. */
+/** The sync mode that the member reports in its server log after offset `from`. */
 async function howItCame(server: ServerProcess, from: number): Promise<string> {
   return await waitFor('the member to be up to date', DEADLINE_MS, () => {
     return /Up to date in epoch \d+ by (\w+)/.exec(server.log().slice(from))?.[1] ?? null;
@@ -131,7 +131,7 @@ describe('a follower that is behind the in-memory history', { concurrency: 1 }, 
   });
 });
 
-/** A bit of that path turns in the log of a server, which runs on. */
+/** Flips a bit of the znode's path in the transaction log of a running server. */
 function rot({ configFile }: ServerProcess, znode: string): void {
   const directory = join(dirname(configFile), 'data', 'version-2');
   const names = readdirSync(directory).filter((name) => name.startsWith('log.'));

@@ -21,14 +21,14 @@ import { waitFor } from './wait-for.ts';
 const DEADLINE_MS = 60_000;
 const OBSERVER = 4;
 
-/** What secures connections between servers, by name. */
+/** The security mechanisms for connections between servers, by name. */
 export const MASTER_SECURITY: readonly (readonly [string, (keys: QuorumKeys) => string[]])[] = [
   ['TLS', (keys) => keys.tls('sslQuorum')],
   ['SASL', (keys) => keys.sasl(...EVERY_SASL)],
   ['TLS and SASL', (keys) => [...keys.tls('sslQuorum'), ...keys.sasl(...EVERY_SASL)]],
 ];
 
-/** A line of `mntr`; null where there is none. */
+/** A value from `mntr`, or null if it is absent. */
 export async function figure({ clientPort }: ServerProcess, name: string): Promise<number | null> {
   const text = await askWord(clientPort, 'mntr');
   const value = new RegExp(`^zk_${name}\t(.*)$`, 'm').exec(text)?.[1];
@@ -36,8 +36,8 @@ export async function figure({ clientPort }: ServerProcess, name: string): Promi
 }
 
 /**
- * The observer finds a follower, takes writes, finds the other one when that is killed, and takes
- * writes again. The leader never has it.
+ * The observer connects to a follower and accepts writes. When that follower is killed, it moves to
+ * the other one and accepts writes again. It never connects to the leader.
  */
 export async function drillSecuredMasters(
   kinds: readonly [ServerKind, ServerKind, ServerKind, ServerKind],
@@ -66,7 +66,7 @@ export async function drillSecuredMasters(
   });
 }
 
-/** Sid of the follower at which the observer is. */
+/** The sid of the follower that the observer is connected to. */
 export async function masterOf(ensemble: TestEnsemble, notSid: number): Promise<number> {
   const observer = ensemble.servers[OBSERVER - 1] as ServerProcess;
   return await waitFor('a master', DEADLINE_MS, async () => {
@@ -80,7 +80,7 @@ export async function masterOf(ensemble: TestEnsemble, notSid: number): Promise<
   });
 }
 
-/** Through the observer, and seen there. */
+/** Writes a znode through the observer and checks that it is visible there. */
 async function write(ensemble: TestEnsemble, name: string): Promise<void> {
   const zk = await connect(`127.0.0.1:${ensemble.servers[OBSERVER - 1]?.clientPort}`);
   await zk.create(`/${name}`, 'x');

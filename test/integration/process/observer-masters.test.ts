@@ -15,7 +15,7 @@ import { waitFor } from './wait-for.ts';
 import { longestGapMs } from './writer.ts';
 
 const DEADLINE_MS = 30_000;
-/** On a loaded machine. */
+/** Allows for a loaded machine. */
 const PAUSE_MS_MAX = 3000;
 const WRITES = 50;
 
@@ -49,7 +49,7 @@ describe('an observer connected to followers', { concurrency: 1 }, () => {
         assert.match(await askWord(successor.clientPort, 'rqld'), /^Sent leadership request/);
         await waitFor('the leader that was asked for', DEADLINE_MS, async () => {
           if ((await successor.mode()) === 'leader') return true;
-          // A hand-over that the machine holds up for a second comes to nothing.
+          // Ask again: a transfer is cancelled if the machine stalls for a second.
           await askWord(successor.clientPort, 'rqld');
           return false;
         });

@@ -22,7 +22,7 @@ const STOPS_MAX = 40;
 /** Longer than the time between two PINGs, and than any timer of a turn. */
 const IDLE_MS = 3000;
 const DONE_MS = 10_000;
-/** Our own disk is done by then, while the followers stand still. */
+/** Enough time for the leader's own disk write while the followers are suspended. */
 const OWN_DISK_MS = 1000;
 const QUIET_MS = 30_000;
 
@@ -31,7 +31,7 @@ interface Entry {
   readonly to: string;
 }
 
-/** What the server enters while `act` runs. */
+/** The function calls that the server makes while `act` runs. */
 async function entriesOf(
   { pid }: ServerProcess,
   stops: string,
@@ -53,7 +53,7 @@ async function entriesOf(
   });
 }
 
-/** The way of every request to the disk and back, that of the watermark as well. */
+/** The path of every disk request and its completion, including those of the watermark. */
 const EACH_TURN: ReadonlySet<string> = new Set([
   'daemon/server-process',
   // The anonymous callback of a completed write.
@@ -97,10 +97,10 @@ const METERS: ReadonlySet<string> = new Set([
   'peer/headroom/headroom',
   'peer/headroom/txn-cost',
 ]);
-/** Where it is only counted. */
+/** Whether the call only counts the request. */
 const isCount = ({ to }: Entry): boolean => to.startsWith('peer/view/') || METERS.has(fileOf(to));
 
-/** The stops of `entries` without what is in `idle` too, in the order of the first time. */
+/** The stops in `entries` that are not also in `idle`, in order of first occurrence. */
 function stopsOf(entries: readonly Entry[], idle: readonly Entry[]): Entry[] {
   const usual = new Set(idle.map(({ from, to }) => `${from}>${to}`));
   const others = entries.filter((entry) => !isCount(entry));
@@ -133,13 +133,13 @@ it('one write passes through few files, in the order shown in ARCHITECTURE.md', 
     const followers = ensemble.servers.filter((server) => server !== leader);
     const client = await connect(`127.0.0.1:${leader.clientPort}`);
     await client.create('/before');
-    // Not while a follower has yet to acknowledge the write before.
+    // Retry the idle trace if it contains a follower's ACK of the previous write.
     const idle = await waitFor('a time without a write', QUIET_MS, async () => {
       const entries = await entriesOf(leader, record, () => sleep(IDLE_MS));
       return entries.some(({ to }) => to.includes('onAck')) ? null : entries;
     });
     const entries = await entriesOf(leader, record, async () => {
-      // Our own disk first, so that the order is always the same.
+      // Let the leader's disk write finish first, so that the order is deterministic.
       for (const follower of followers) follower.freeze(true);
       const reply = client.create('/one', 'write');
       await sleep(OWN_DISK_MS);

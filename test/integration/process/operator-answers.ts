@@ -23,13 +23,13 @@ interface Layout {
   readonly observers: readonly number[];
 }
 
-/** A server alone; leader, follower and observer. */
+/** A standalone server, and an ensemble with a leader, a follower and an observer. */
 const LAYOUTS: readonly Layout[] = [
   { count: 1, observers: [] },
   { count: 3, observers: [3] },
 ];
 
-/** A line for each part of each answer, with the roles that give it; `all` are four. */
+/** One line per part of each response, with the roles that return it; `all` means all four. */
 export async function operatorAnswers(kind: ServerKind): Promise<string[]> {
   const rolesByLine = new Map<string, string[]>();
   for (const layout of await Promise.all(LAYOUTS.map((each) => answersIn(kind, each)))) {
@@ -81,7 +81,7 @@ async function useServer({ clientPort }: { clientPort: number }) {
   return client;
 }
 
-/** What differs between any two servers, as the name of its kind. */
+/** Patterns for values that differ between any two servers, each with its placeholder. */
 const MEASURED: readonly (readonly [RegExp, string])[] = [
   [/\d{4}-\d\d-\d\d[T ][\d:.]+( ?UTC|Z)?/g, 'DATE'],
   [/\w{3} \w{3} \d\d \d\d:\d\d:\d\d \w+ \d{4}/g, 'DATE'],
@@ -93,7 +93,7 @@ const MEASURED: readonly (readonly [RegExp, string])[] = [
   [/^(.*?(?:java|os|user|host|jvm|node)\.[\w.]+=).*$/g, '$1TEXT'],
 ];
 
-/** Lists repeat their lines, and have no order. */
+/** Normalizes a response: lists contain repeated lines, in no fixed order. */
 function wordLines(text: string): string[] {
   const lines = text.split('\n').map((line) => {
     return MEASURED.reduce((done, [pattern, by]) => done.replaceAll(pattern, by), line);
@@ -103,7 +103,7 @@ function wordLines(text: string): string[] {
 
 const FIXED = new Set(['command', 'error', 'learner_type', 'zabstate', 'mode', 'voting']);
 
-/** The outermost keys, each with its type and what is below; those of data stand for one. */
+/** The top-level keys with their nested types. Keys that are paths or numbers collapse to `*`. */
 function shapeOf(value: unknown): string[] {
   const members = Object.entries(Object(value)).map(([name, member]) => {
     return `${keyOf(name)}: ${typeOf(member, name)}`;

@@ -5,7 +5,7 @@
 
 interface Difference {
   readonly lines: RegExp;
-  /** As the page names them. */
+  /** The name of the responses in docs/compatibility.md. */
   readonly what: string;
   readonly why: string;
 }

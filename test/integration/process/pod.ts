@@ -15,12 +15,12 @@ import { waitFor } from './wait-for.ts';
 
 const PRODUCTION = join(ROOT, 'deploy/kubernetes/production');
 const PARTS = ['components/tls/tls.cfg', 'base/zoo.cfg'];
-/** As an address of its own needs it; clients of the tests show no certificate. */
+/** Each pod must bind only its own address, and test clients present no certificate. */
 const LOOPBACK = ['quorumListenOnAllIPs=false', 'ssl.clientAuth=none'];
 
 /**
- * A pod that lost its volume may first hear what was said to the one before, and wait a whole
- * initLimit for followers.
+ * A pod that lost its volume may first receive messages meant for its predecessor, and then wait a
+ * whole initLimit for followers.
  */
 const READY_MS = 60_000;
 
@@ -50,7 +50,7 @@ export class Pod {
     this.#volume = mkdtempSync(join(tmpdir(), 'zabra-pod-'));
   }
 
-  /** Its last lines, for the report of a test that fails. */
+  /** The last lines of the pod's log, for failure reports. */
   get logTail(): string {
     return this.#log.split('\n').slice(-40).join('\n');
   }
@@ -59,7 +59,7 @@ export class Pod {
     return readFileSync(join(this.#volume, name), 'latin1');
   }
 
-  /** With more lines of the part that all pods share. */
+  /** Starts the pod, with `lines` added to the configuration that all pods share. */
   start(...lines: readonly string[]): void {
     const { client, quorum, election, health } = this.ports;
     const own = [...LOOPBACK, `secureClientPort=${client}`, `zabra.healthPort=${health}`, ...lines];
@@ -107,7 +107,7 @@ export class Pod {
     return await this.#ended;
   }
 
-  /** Its volume is lost, and it gets an empty one. */
+  /** Replaces the pod's volume with an empty one. */
   loseVolume(): void {
     rmSync(this.#volume, { recursive: true });
     this.#volume = mkdtempSync(join(tmpdir(), 'zabra-pod-'));

@@ -108,7 +108,7 @@ describe('three pods', { concurrency: 1 }, () => {
       third.start();
       second.start();
       const sinceMs = runningMs();
-      // A majority without data may be one that has lost it: it waits for whoever has not.
+      // An empty majority may have lost its data, so it waits for the member that may have it.
       while (runningMs() - sinceMs < 2000) {
         for (const pod of [second, third])
           assert.notEqual(await pod.isReady().catch(() => null), true);

@@ -14,7 +14,7 @@ import { type EnsembleOptions, TestEnsemble } from './ensemble.ts';
 import type { ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
-/** The start of a JVM is part of what is waited for. */
+/** Includes the startup time of a JVM. */
 const DEADLINE_MS = 60_000;
 const LOGIN = 'org.apache.zookeeper.server.auth.DigestLoginModule required';
 const FLAGS = ['SERVER_JVMFLAGS', 'JDK_JAVA_OPTIONS'];
@@ -34,13 +34,13 @@ export class QuorumKeys {
     this.useJaas('jaas.conf');
   }
 
-  /** A certificate for these addresses, or this host, in a file that may be there already. */
+  /** Writes or overwrites a certificate file for these addresses (default: 127.0.0.1). */
   issue(name: string, ...ips: readonly string[]): void {
     const own = ips.length === 0 ? ['127.0.0.1'] : [...ips];
     this.#write(name, this.#authority.issue({ subject: [[CN, name]], ips: own }));
   }
 
-  /** Of servers that are started from here on. Apache wants to be asked for MD5. */
+  /** Sets the JAAS file for servers started later. Apache needs FIPS mode off to allow MD5. */
   useJaas(name: string): void {
     const file = join(this.#directory, name);
     const flags = `-Djava.security.auth.login.config=${file} -Dzookeeper.fips-mode=false`;
@@ -78,13 +78,13 @@ function jaasOf(password: string): string {
 
 export const EVERY_SASL = ['enableSasl', 'learnerRequireSasl', 'serverRequireSasl'] as const;
 
-/** From here on the server is configured so; it hears of it at its next start. */
+/** Replaces the server's security settings with `lines`, effective at its next start. */
 export function reconfigure({ configFile }: ServerProcess, lines: readonly string[]): void {
   const [kept = ''] = readFileSync(configFile, 'utf8').split(MARK);
   writeFileSync(configFile, `${kept}${MARK}\n${lines.join('\n')}\n`);
 }
 
-/** That server is an observer in the list of every server, from their next start on. */
+/** Makes `sid` an observer in every server's member list, effective at their next start. */
 export function makeObserver(ensemble: TestEnsemble, sid: number): void {
   const line = new RegExp(`^(server\\.${sid}=.*):participant`, 'm');
   for (const { configFile } of ensemble.servers) {
@@ -93,7 +93,7 @@ export function makeObserver(ensemble: TestEnsemble, sid: number): void {
   }
 }
 
-/** One server behind the other gets these lines and is started anew. */
+/** Applies `lines` with a rolling restart. */
 export async function roll(ensemble: TestEnsemble, lines: readonly string[]): Promise<void> {
   for (const server of ensemble.servers) {
     reconfigure(server, lines);
@@ -103,7 +103,7 @@ export async function roll(ensemble: TestEnsemble, lines: readonly string[]): Pr
   }
 }
 
-/** Every server takes a write. */
+/** Writes through every server. */
 export async function writeEverywhere(ensemble: TestEnsemble, name: string): Promise<void> {
   for (const { clientPort } of ensemble.servers) {
     const client = await connect(`127.0.0.1:${clientPort}`, { sessionTimeoutMs: 10_000 });
@@ -112,7 +112,7 @@ export async function writeEverywhere(ensemble: TestEnsemble, name: string): Pro
   }
 }
 
-/** The same, also when the leader was lost and has come back. */
+/** Writes through every server, before and after the leader fails and rejoins. */
 export async function exercise(ensemble: TestEnsemble): Promise<void> {
   await writeEverywhere(ensemble, 'first');
   const leader = await ensemble.leader();
@@ -123,7 +123,7 @@ export async function exercise(ensemble: TestEnsemble): Promise<void> {
   await writeEverywhere(ensemble, 'second');
 }
 
-/** A port of that server's own line, the address `127.0.0.1` before it. */
+/** The quorum or election port in the line for `sid`, whose address must be `127.0.0.1`. */
 export function portOf(
   { configFile }: ServerProcess,
   sid: number,
@@ -134,7 +134,7 @@ export function portOf(
   return Number(found?.[which === 'quorum' ? 1 : 2]);
 }
 
-/** What comes back on that port until the server hangs up. */
+/** Sends `bytes` to the port and returns everything received until the server closes. */
 export async function replyOf(
   port: number,
   bytes: Uint8Array,
@@ -152,7 +152,7 @@ export async function waitForLine(server: ServerProcess, says: RegExp): Promise<
   await waitFor(`"${says.source}" in the log`, DEADLINE_MS, () => says.test(server.log()));
 }
 
-/** Runs `use` with servers that have the lines which their keys give, and are started. */
+/** Runs `use` with a started ensemble that is configured with `lines(keys)`. */
 export async function withSecured(
   options: EnsembleOptions,
   lines: (keys: QuorumKeys) => readonly string[],

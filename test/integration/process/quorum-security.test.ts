@@ -22,7 +22,7 @@ import {
 import { waitFor } from './wait-for.ts';
 import { longestGapMs, Writer } from './writer.ts';
 
-/** An election is part of it: the leader is started anew as well. */
+/** Includes an election, because the leader is restarted too. */
 const GAP_MS_MAX = 8000;
 const WRITES_PER_SECOND = 50;
 
@@ -34,7 +34,7 @@ async function withEnsemble(
   await withSecured({ kinds, tickTimeMs: 1000, syncLimit: 10, extra: PATIENT }, lines, use);
 }
 
-/** What a server of the same list says that wants to join: the largest sid dials. */
+/** The initial election message of a listed server. The server with the higher sid connects. */
 function initOf(sid: number): Uint8Array {
   const w = new JuteWriter();
   writeInit(w, sid, [{ host: '127.0.0.1', port: 9 }], false);
@@ -178,7 +178,7 @@ describe('security between three servers', { concurrency: 1 }, () => {
   });
 });
 
-/** FOLLOWERINFO of a server that says to have accepted an epoch that nobody could reach. */
+/** A FOLLOWERINFO that claims an accepted epoch higher than any member could have reached. */
 function farAhead(sid: number, epoch: number): Uint8Array {
   const data = new JuteWriter();
   data.long(0, sid);
@@ -192,7 +192,7 @@ function farAhead(sid: number, epoch: number): Uint8Array {
   return w.toBytes();
 }
 
-/** Of the leader's last zxid. */
+/** The epoch of the leader's last zxid. */
 async function epochOf(ensemble: TestEnsemble): Promise<number> {
   const leader = await ensemble.leader();
   return await waitFor('an epoch', 10_000, async () => {

@@ -29,7 +29,7 @@ export class RawClient {
     return new RawClient(socket);
   }
 
-  /** Open, with a session of its own, which nobody pings. */
+  /** Connects and opens a new session, for which no pings are sent. */
   static async withSession(port: number, timeoutMs = 10_000): Promise<RawClient> {
     const client = await RawClient.open(port);
     const w = new JuteWriter(64);

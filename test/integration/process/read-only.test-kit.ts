@@ -12,12 +12,12 @@ import { waitFor } from './wait-for.ts';
 
 const SESSION_TIMEOUT_MS = 20_000;
 const DEADLINE_MS = 40_000;
-/** How long a client tries that a read-only server must not take. */
+/** How long a client keeps trying when the read-only server must refuse it. */
 const REFUSAL_MS = 1500;
 
-/** The first of the servers is the one that is left alone. */
+/** The first server is the one that is left without a quorum. */
 export async function drillReadOnly(kinds: readonly ServerKind[]): Promise<void> {
-  // The servers inherit it: ours read the first, a JVM reads the second.
+  // The servers inherit these variables: Zabra reads the first, a JVM the second.
   process.env['SERVER_JVMFLAGS'] = '-Dreadonlymode.enabled=true';
   process.env['JDK_JAVA_OPTIONS'] = '-Dreadonlymode.enabled=true';
   const extra = ['localSessionsEnabled=true', 'localSessionsUpgradingEnabled=true'];
@@ -77,7 +77,7 @@ async function assertWords({ clientPort }: ServerProcess): Promise<void> {
   assert.doesNotMatch(mntr, /^zk_(?:peer_state|quorum_size)\t/m);
 }
 
-/** The server takes no such client. */
+/** Asserts that the server refuses a client with these options. */
 async function assertRefused({ clientPort }: ServerProcess, options: object): Promise<void> {
   const attempt = connect(`127.0.0.1:${clientPort}`, {
     sessionTimeoutMs: SESSION_TIMEOUT_MS,
@@ -110,7 +110,7 @@ function credentialsOf({ sessionId, sessionPassword }: ZooKeeperClient) {
   return { id: sessionId, password: sessionPassword };
 }
 
-/** At once if it is in that state already. */
+/** Waits until the client is in the given state; resolves at once if it already is. */
 function stateOf(client: ZooKeeperClient, wanted: string): Promise<unknown> {
   return waitFor(`a client that is ${wanted}`, DEADLINE_MS, () => client.state === wanted);
 }

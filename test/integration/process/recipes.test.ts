@@ -168,7 +168,7 @@ describe('recipes', () => {
         if (state === 'CONNECTED') resolve();
       });
     });
-    // Whoever takes a session over can end it.
+    // End the session by taking it over from another client and closing it.
     const heir = await connect(ensemble.connectString, { session: { id, password } });
     await heir.close();
     await client(0).create('/later');

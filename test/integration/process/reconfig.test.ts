@@ -36,7 +36,7 @@ async function withOperator<T>(
   }
 }
 
-/** Grows the ensemble of server 1 by these. */
+/** Adds the given servers to the ensemble of server 1. */
 async function grow(
   ensemble: ChangingEnsemble,
   operator: ZooKeeperClient,
@@ -50,7 +50,7 @@ function textOf(data: Uint8Array | null): string {
   return Buffer.from(data ?? []).toString();
 }
 
-/** What each server has in its files is what was committed. */
+/** Asserts that each server's files contain the committed configuration. */
 async function assertFiles(
   ensemble: ChangingEnsemble,
   operator: ZooKeeperClient,
@@ -69,12 +69,12 @@ async function assertFiles(
     const text = files.get('zoo.cfg') ?? '';
     assert.match(text, /^# How this server is run\.\ndataDir=/);
     assert.doesNotMatch(text, /^server\./m);
-    // What the operator wrote stays beside it.
+    // The operator's original file is kept as a backup.
     assert.match(files.get('zoo.cfg.bak') ?? '', /^server\.1=/m);
   }
 }
 
-/** Until there is an answer; for calls that may be repeated. */
+/** Retries an idempotent call until a server answers it. */
 async function insist<T>(call: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
@@ -164,7 +164,7 @@ describe('an ensemble that is reconfigured', { concurrency: 1 }, () => {
       await withOperator(ensemble.connectString(1), async (operator) => {
         await grow(ensemble, operator, [2]);
         await operator.reconfig({ leaving: ['2'] });
-        // Until then it would come back as the member that it was, and hear of it from the others.
+        // With its old files it would restart as a member and learn of its removal from the others.
         await assertFiles(ensemble, operator, [2]);
       });
       const removed = ensemble.server(2);
@@ -203,7 +203,7 @@ describe('an ensemble that is reconfigured', { concurrency: 1 }, () => {
         await grow(ensemble, operator, [2, 3]);
         for (const sid of [1, 2, 3]) {
           await operator.reconfig({ joining: [ensemble.line(sid, { movesQuorum: true })] });
-          // It cost the leader its office, and the client perhaps its connection.
+          // Moving the leader's port ends its leadership, which may disconnect the client.
           await insist(() => operator.setData('/', `moved ${sid}`));
           await ensemble.waitUntilEqual(1, 2, 3);
         }

@@ -51,7 +51,7 @@ async function waitUntilEqual(ports: readonly number[]): Promise<void> {
   });
 }
 
-/** True when it is written: also when that was said over a connection that was lost. */
+/** True if the znode was created, including by an earlier attempt whose reply was lost. */
 async function write(client: ZooKeeperClient, path: string): Promise<boolean> {
   try {
     await client.create(path, 'lost');
@@ -61,7 +61,7 @@ async function write(client: ZooKeeperClient, path: string): Promise<boolean> {
   }
 }
 
-/** What a server has written since a moment, for what it must not have done meanwhile. */
+/** The server's log after offset `length`, for asserting that something did not happen. */
 function logSince(server: ServerProcess, length: number): string {
   return server.log().slice(length);
 }
@@ -123,7 +123,7 @@ describe('a server whose two peers are permanently lost', { concurrency: 1 }, ()
       await lasting.create('/kept', 'kept');
       await waitUntilEqual(ensemble.healthPorts);
       await first.end('SIGKILL');
-      // What the survivor does not know is lost, and must stay so.
+      // Writes that the survivor missed are lost, and must not reappear.
       for (let index = 0; index < 20; index++) {
         await waitFor('a write without the survivor', 20_000, () =>
           write(lasting, `/lost-${index}`),
@@ -139,7 +139,7 @@ describe('a server whose two peers are permanently lost', { concurrency: 1 }, ()
         appendFileSync(server.configFile, 'zabra.emptyNeedsAllVoters=true\n');
       }
 
-      // Two empty members are a majority, and wait all the same for the one that has the data.
+      // The two empty members are a majority, but still wait for the one that has the data.
       const start = second.log().length;
       second.start();
       third.start();
@@ -150,7 +150,7 @@ describe('a server whose two peers are permanently lost', { concurrency: 1 }, ()
       for (const server of [first, second, third]) await server.waitUntilServing(60_000);
       assert.equal(await first.mode(), 'leader');
       assert.match(logSince(second, start), /Up to date in epoch \d+ by SNAP/);
-      // A client that has seen more than the survivor had is told that its history is gone.
+      // A client that has seen writes that the survivor missed finds its session expired.
       await waitFor('the expiry', 20_000, () => lasting.state === 'EXPIRED');
       await lasting.close();
       await withClient([second], async (client) => {

@@ -21,12 +21,12 @@ export function isRelease(kind: string): kind is Release {
   return Object.hasOwn(COMMITS, kind);
 }
 
-/** As `0.1.0`. */
+/** The version number, such as `0.1.0`. */
 export function versionOf(release: Release): string {
   return release.slice('zabra-'.length);
 }
 
-/** The root of its source tree, with the server and the client compiled. */
+/** The root of the release's source tree, with the server and the client compiled. */
 export function releaseRoot(release: Release, checkout: string): string {
   const build = join(checkout, 'scripts/build-release.sh');
   const root =

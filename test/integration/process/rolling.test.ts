@@ -18,10 +18,10 @@ import { longestGapMs, Writer } from './writer.ts';
 const THREE = ['zabra', 'zabra', 'zabra'] as const;
 const SESSION_TIMEOUT_MS = 10_000;
 const DEADLINE_MS = 30_000;
-/** From resolvable names to a leader. */
+/** The time limit from when the names resolve until there is a leader. */
 const START_MS_MAX = 3000;
 const ATTEMPTS = 3;
-/** A pod's grace is 30 s; the server wants less than this of it. */
+/** The time limit for a shutdown, well within a pod's grace period of 30 s. */
 const END_MS_MAX = 5000;
 const CHANGES_MAX = 2;
 
@@ -32,7 +32,7 @@ async function withServers(
   await TestEnsemble.run({ kinds: THREE, ...options }, use);
 }
 
-/** What else the machine does can only add to a time: up to three are taken, the least counts. */
+/** Checks the best of up to three measurements, since other load can only add time. */
 async function assertSoon(
   options: Partial<EnsembleOptions>,
   measureMs: (ensemble: TestEnsemble) => Promise<number>,
@@ -78,7 +78,7 @@ describe('three pods that start', { concurrency: 1 }, () => {
         server.start();
         return file;
       });
-      // Long enough that everybody waits as long between two attempts as they ever will.
+      // Wait until every server's retry backoff has reached its maximum.
       const sinceMs = runningMs();
       await waitFor('pauses that have grown', DEADLINE_MS, () => runningMs() - sinceMs > 8000);
       const majority = { 'zk-0.test': '127.0.0.1', 'zk-1.test': '127.0.0.1' };
@@ -136,8 +136,8 @@ async function makeLeader(ensemble: TestEnsemble, ordinal: number): Promise<void
 }
 
 /**
- * In the order of a StatefulSet; how many leaders there were beyond the first. Each leader that is
- * ended is followed by one other, and no leader goes for another reason.
+ * Restarts the servers in StatefulSet order and returns the number of leader changes. Stopping the
+ * leader must cause exactly one change, and nothing else may cause any.
  */
 async function roll(
   ensemble: TestEnsemble,
@@ -163,7 +163,7 @@ async function roll(
   return epoch - before;
 }
 
-/** Of the reign that all members follow; each leader has its own. */
+/** The epoch that all members agree on; each new leader starts a new one. */
 async function epochOf(ensemble: TestEnsemble): Promise<number> {
   return await waitFor('one epoch', DEADLINE_MS, async () => {
     const views = await Promise.all(ensemble.healthPorts.map(readQuorum));

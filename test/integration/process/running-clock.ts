@@ -4,7 +4,7 @@
  */
 
 const EVERY_MS = 20;
-/** What passes between two looks counts up to this. */
+/** The most time that is counted between two samples of the clock. */
 const STEP_MS_MAX = 100;
 
 let lookedMs = performance.now();

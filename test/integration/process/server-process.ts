@@ -23,7 +23,7 @@ export const CACHE =
   process.env['ZABRA_INTEROP_CACHE'] ||
   join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'zabra/interop');
 const DEBIAN_JARS = '/usr/share/java';
-/** A JVM that lives for seconds only is better off without its second compiler. */
+/** A JVM that runs for only seconds is faster without the C2 compiler. */
 export const SHORT_LIVED_JVM = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'] as const;
 /** As in `install-peers.sh`. */
 const LOGBACK_VERSION = '1.3.15';
@@ -33,9 +33,9 @@ export class ServerProcess {
   readonly configFile: string;
   readonly logFile: string;
   readonly clientPort: number;
-  /** Variables that it is started with beside ours. */
+  /** Environment variables for the server, in addition to those of this process. */
   readonly environment: Record<string, string> = {};
-  /** A command that runs the server's command in its own process, such as in a control group. */
+  /** A wrapper command that execs the server's command, for example inside a control group. */
   launcher: readonly string[] = [];
   #child: ChildProcess | null = null;
   #exit: Promise<number | null> = Promise.resolve(null);
@@ -58,12 +58,12 @@ export class ServerProcess {
   start(): void {
     if (this.#child !== null) throw new Error(`Server on port ${this.clientPort} runs already`);
     const [command, args] = commandOf(this.kind, this.configFile);
-    // All kinds with the same niceness: ours would ask for more where it finds the usual one.
+    // Give all kinds the same niceness: Zabra would try to raise its priority from the default.
     const child = spawn('nice', ['-n', '1', ...this.launcher, command, ...args], {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, ...this.environment },
     });
-    // At once, and to the last line: whoever waits for the end reads the log next.
+    // Write synchronously: callers read the complete log as soon as the process has exited.
     const keep = (chunk: Buffer): void => appendFileSync(this.logFile, chunk);
     child.stdout.on('data', keep);
     child.stderr.on('data', keep);
@@ -76,13 +76,13 @@ export class ServerProcess {
     });
   }
 
-  /** Ends the process and waits until it is gone; returns its exit code. */
+  /** Signals the process, waits for it to exit and returns its exit code. */
   async end(signal: 'SIGKILL' | 'SIGTERM'): Promise<number | null> {
     this.#child?.kill(signal);
     return await this.#exit;
   }
 
-  /** SIGSTOP or SIGCONT: the process stands still but keeps its connections. */
+  /** Suspends (SIGSTOP) or resumes (SIGCONT) the process. Its connections stay open. */
   freeze(frozen: boolean): void {
     this.#child?.kill(frozen ? 'SIGSTOP' : 'SIGCONT');
   }
@@ -121,7 +121,7 @@ function commandOf(kind: ServerKind, configFile: string): [string, string[]] {
   return ['java', [...SHORT_LIVED_JVM, ...options, serverClassPathOf(kind), main, configFile]];
 }
 
-/** With what makes a server write its log, which shells are to do without. */
+/** The class path plus the logging backend, which servers need and shells should not have. */
 function serverClassPathOf(kind: ServerKind): string {
   const classPath = classPathOf(kind);
   if (kind === 'apache-3.8.0') return classPath;

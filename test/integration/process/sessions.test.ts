@@ -25,7 +25,7 @@ describe('three servers', { concurrency: 1 }, () => {
       const [follower] = ensemble.servers.filter((server) => server !== leader);
       await using zk = await connect(`127.0.0.1:${follower?.clientPort}`);
       const { sessionId } = zk;
-      // Heard, not asked: the next leader may serve within milliseconds.
+      // Listen instead of polling: the next leader may be serving within milliseconds.
       const states: string[] = [];
       zk.onState((state) => void states.push(state));
       await leader.end('SIGKILL');

@@ -12,7 +12,7 @@ import { runningMs } from './running-clock.ts';
 import { waitFor } from './wait-for.ts';
 import { longestGapMs, Writer } from './writer.ts';
 
-/** The default is 1.5 s; then there is an election, on a loaded machine. */
+/** Allows for failure detection (1.5 s by default) and an election on a loaded machine. */
 const RESUME_MS_MAX = 6000;
 const WRITES = 50;
 

@@ -6,7 +6,7 @@
 import type { LoadHook } from 'node:module';
 
 const DIST = '/packages/server/dist/';
-/** As the compiler writes them, one a line. */
+/** Function headers as the compiler emits them, one per line. */
 const FUNCTION = /^(?:export )?(?:async )?function\*? [\w$]+\(.*\) \{$/;
 const METHOD = /^\s+(?:static |async |\*)*#?([\w$]+)\(.*\) \{$/;
 const WORDS = new Set(['if', 'for', 'while', 'switch', 'catch', 'function', 'constructor']);
@@ -31,7 +31,7 @@ function noted(line: string, call: string): string {
   return notedArrows(line, call);
 }
 
-/** `a => b` becomes `a => (entered(...), b)`, if all of `b` stands on the line. */
+/** `a => b` becomes `a => (entered(...), b)`, if all of `b` is on this line. */
 function notedArrows(line: string, call: string): string {
   const at = line.indexOf('=> ');
   if (at < 0) return line;
@@ -43,7 +43,7 @@ function notedArrows(line: string, call: string): string {
   return `${head}(${call}, ${body})${notedArrows(rest.slice(end), call)}`;
 }
 
-/** Where the comma, colon, semicolon or bracket that ends it is; -1 if on another line. */
+/** Index of the comma, colon, semicolon or bracket ending the expression; -1 if on a later line. */
 function endOfExpression(text: string): number {
   let depth = 0;
   let quote = '';

@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 const VARIABLE = 'ZABRA_TEST_DISK';
 const POLL_MS = 20;
 
-/** The variables of a server whose disk goes by that file. */
+/** The environment for a server whose disk stalls while `file` exists. */
 export function stoppedBy(file: string): Record<string, string> {
   return { [VARIABLE]: file, NODE_OPTIONS: `--import=${fileURLToPath(import.meta.url)}` };
 }

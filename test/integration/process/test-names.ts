@@ -15,7 +15,7 @@ const SUFFIX = '.test';
 /** Longer than any test waits. */
 const SILENT_MS = 120_000;
 
-/** The variables of a server that goes by that file. */
+/** The environment for a server that resolves names from `file`. */
 export function namedBy(file: string): Record<string, string> {
   return { [VARIABLE]: file, NODE_OPTIONS: `--import=${fileURLToPath(import.meta.url)}` };
 }
@@ -36,7 +36,7 @@ function addressOf(file: string, name: string): string | null {
 
 function install(file: string): void {
   const system = dns.lookup as unknown as Lookup;
-  // A listener asks without options, everybody else with them.
+  // A listening socket calls lookup without options; all other callers pass them.
   const lookup: Lookup = (name, options, last) => {
     if (!name.endsWith(SUFFIX)) {
       system(name, options, last);

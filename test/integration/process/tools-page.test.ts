@@ -19,7 +19,7 @@ let servers: TestServers;
 let old: TestServers;
 let recorder: ChildProcess | undefined;
 
-/** As somebody types it who has such machines. */
+/** Replaces the page's hosts and directories with those of this test. */
 function here(commands: string): string {
   const [one = '', two = '', three = ''] = servers.connectString.split(',');
   return commands

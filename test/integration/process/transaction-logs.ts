@@ -10,7 +10,7 @@ export function transactionLogs({ configFile }: ServerProcess): Buffer[] {
   return names.map((name) => readFileSync(join(directory, name)));
 }
 
-/** Whether a path is in any of them. */
+/** Whether `path` occurs in any of the server's transaction logs. */
 export function isLogged(server: ServerProcess, path: string): boolean {
   return transactionLogs(server).some((bytes) => bytes.includes(path));
 }

@@ -15,7 +15,7 @@ export class UnbrokenWriter {
   readonly acknowledgedMs: number[] = [];
   readonly zk: ZooKeeperClient;
   readonly #root: string;
-  /** What the client went through since it connected. */
+  /** The client's state changes since it connected. */
   readonly #states: string[] = [];
   #failure: unknown = null;
   #isStopping = false;
@@ -27,7 +27,7 @@ export class UnbrokenWriter {
     zk.onState((state) => this.#states.push(String(state)));
   }
 
-  /** Through the server on this port, below `root`, which it makes. */
+  /** Connects to the server on `port`, creates `root` and starts writing below it. */
   static async begin(port: number, root: string): Promise<UnbrokenWriter> {
     const zk = await connect(`127.0.0.1:${port}`, { sessionTimeoutMs: 10_000 });
     await zk.create(root);
@@ -36,7 +36,7 @@ export class UnbrokenWriter {
     return writer;
   }
 
-  /** Waits until it has made so many more writes. */
+  /** Waits until `count` more writes have been acknowledged. */
   async progress(count: number): Promise<void> {
     const wanted = this.acknowledgedMs.length + count;
     await waitFor(`${count} more writes below ${this.#root}`, DEADLINE_MS, () => {
@@ -45,7 +45,7 @@ export class UnbrokenWriter {
     this.#evaluate();
   }
 
-  /** Ends, and asserts that all is there that was acknowledged, and nothing else. */
+  /** Stops writing, and asserts that exactly the acknowledged writes exist. */
   async end(): Promise<void> {
     this.#isStopping = true;
     await this.#running;

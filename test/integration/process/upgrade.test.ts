@@ -21,10 +21,10 @@ const OPTIONS = { tickTimeMs: 500, initLimit: 20, syncLimit: 20, extra: PATIENT 
 const SESSION_TIMEOUT_MS = 10_000;
 const DEADLINE_MS = 60_000;
 const WRITES_PER_SECOND = 50;
-/** Of each writer, before the next server is stopped. */
+/** The writes that each writer must complete before the next server is stopped. */
 const WRITES_BETWEEN = 25;
 const CHANGES_MAX = 2;
-/** The line of a member that was sent what its version does not know. */
+/** The log line of a member that received a packet unknown to its version. */
 const UNKNOWN_PACKET = /Ignored \d+ (?:of|from) the leader|sent \d+: ignored/;
 const SIGNALS = ['SIGTERM', 'SIGKILL'] as const;
 const CASES = RELEASES.flatMap((release) => SIGNALS.map((signal) => ({ release, signal })));
@@ -55,7 +55,7 @@ describe('an ensemble that upgrades to this version and back', { concurrency: 1 
   }
 });
 
-/** A client with a session that must last, an ephemeral that lives as long, and writes. */
+/** A writing client whose session and ephemeral must survive the whole test. */
 class Tenant {
   readonly #client: ZooKeeperClient;
   readonly #root: string;
@@ -69,7 +69,7 @@ class Tenant {
     this.writer = new Writer(client, root);
   }
 
-  /** Begins at one server; where it goes from there is its own choice. */
+  /** Connects with all servers listed, `sid` first; the client chooses which one to use. */
   static async enter(ensemble: TestEnsemble, sid: number): Promise<Tenant> {
     const own = ensemble.servers[sid - 1]?.clientPort;
     const others = ensemble.servers.map((server) => server.clientPort).filter((to) => to !== own);
@@ -89,7 +89,7 @@ class Tenant {
     await waitFor(`writes below ${this.#root}`, DEADLINE_MS, () => acknowledged.length >= wanted);
   }
 
-  /** Nothing acknowledged is missing at any server, nor is the session. */
+  /** Asserts that every server has all acknowledged writes and the session. */
   async evaluate(ensemble: TestEnsemble): Promise<void> {
     await this.writer.stop();
     const { acknowledged, acknowledgedMs, startedMs } = this.writer;
@@ -115,8 +115,8 @@ class Tenant {
 }
 
 /**
- * From the highest sid to the lowest, as Kubernetes does; how often the leader changed, which it
- * does when it is ended, and at no other time.
+ * Replaces the servers from the highest sid to the lowest, as Kubernetes does. Returns the number
+ * of leader changes; the leader may change only when it is stopped.
  */
 async function roll(
   ensemble: TestEnsemble,
@@ -138,7 +138,7 @@ async function roll(
   return epoch - before;
 }
 
-/** The same files, another program. */
+/** Replaces a server with one of another version that uses the same files. */
 function replace(ensemble: TestEnsemble, sid: number, kind: ServerKind): ServerProcess {
   const { configFile, logFile, clientPort } = ensemble.servers[sid - 1] as ServerProcess;
   const server = new ServerProcess(kind, configFile, logFile, clientPort);
@@ -146,7 +146,7 @@ function replace(ensemble: TestEnsemble, sid: number, kind: ServerKind): ServerP
   return server;
 }
 
-/** Of the reign that all members follow; each leader has one of its own. */
+/** The epoch that all members agree on; each new leader starts a new one. */
 async function epochOf(ensemble: TestEnsemble): Promise<number> {
   return await waitFor('one epoch', DEADLINE_MS, () => {
     const epochs = ensemble.servers.map(({ configFile }) => {

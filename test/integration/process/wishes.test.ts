@@ -19,12 +19,12 @@ const home = fs.mkdtempSync(join(os.tmpdir(), 'zabra-wishes-'));
 const program = join(ROOT, 'packages/server/dist/bin/zabra.js');
 let servers: TestServers;
 let others: TestServers;
-/** Its watch and its ephemeral are looked at. */
+/** The tests inspect this client's watch and ephemeral. */
 let client: ZooKeeperClient;
 
 const CHILDREN = 300_000;
 
-/** HERE and THERE are two ensembles, BOB a login; what it says, with its exit code in front. */
+/** Returns the exit code, then the output. HERE and THERE expand to ensembles, BOB to a login. */
 function zabra(command: string): Promise<string> {
   const line = command
     .replaceAll('THERE', others.connectString)
@@ -206,7 +206,7 @@ describe('requested features', { concurrency: 1 }, () => {
     await client.create('/live');
     await client.create('/live/server', 'x', { ephemeral: true });
     await client.exists('/app', { watch: () => {} });
-    // Digests are of each 128th transaction.
+    // A digest is recorded for every 128th transaction.
     await Promise.all(Array.from({ length: 300 }, () => client.setData('/live', 'x')));
     const other = await connect(others.connectString);
     await other.create('/app', 'y');

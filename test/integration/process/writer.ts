@@ -5,8 +5,8 @@ import { runningMs } from './running-clock.ts';
 import { waitFor } from './wait-for.ts';
 
 /**
- * Writes numbered znodes at a steady rate and remembers which were acknowledged, and when by
- * `runningMs`.
+ * Writes numbered znodes at a steady rate, and records which were acknowledged and when (on the
+ * `runningMs` clock).
  */
 export class Writer {
   readonly acknowledged: number[] = [];
@@ -44,7 +44,7 @@ export class Writer {
           return true;
         },
         (error: unknown) => {
-          // Lost connections are part of the story; anything else is a failure of the test.
+          // Lost connections are expected; anything else fails the test.
           if (!isZooKeeperError(error) || error.outcome === 'session-over') throw error;
           return false;
         },

@@ -17,7 +17,7 @@ import { CACHE, ROOT, rootOf } from '../process/server-process.ts';
 const HELM = join(CACHE, 'helm-v3.22.0/helm');
 const CHART = 'deploy/helm/zookeeper';
 const FEATURES = [
-  // Above initialMembers, which has no effect beyond it.
+  // Must exceed initialMembers, which is capped at replicaCount.
   'replicaCount=7',
   'tls.client.enabled=true',
   'tls.quorum.enabled=true',

@@ -3,7 +3,7 @@
  * all types, options of other methods, fields of the application, and options that are no object.
  */
 
-/** Methods that take whatever they are given. */
+/** Methods that accept arguments of any type. */
 export type Untyped = Readonly<Record<string, (...args: unknown[]) => Promise<unknown>>>;
 
 export interface Call {
@@ -43,7 +43,7 @@ const LOOSE: Values = {
   '{}': {},
 };
 
-/** Beside the loose ones. */
+/** The values to try for each option, in addition to the loosely typed ones. */
 const OPTIONS: Readonly<Record<string, Values>> = {
   signal: { 'a signal': new AbortController().signal },
   watch: { 'a function': watch, null: null },
@@ -84,7 +84,7 @@ const inList =
   (zk, _, path, options) =>
     zk[method]?.([{ op, path: path + leaf, data: 'x', ...(options as object) }]);
 
-/** Each method with the options that get loose values. Such a `watch` made 0.1.0 throw at close. */
+/** Each method and its options that get loose values. A loose `watch` made 0.1.0 throw at close. */
 const METHODS: Readonly<Record<string, readonly [readonly string[], Method]>> = {
   create: [['signal', ...CREATE], (zk, _, p, o) => zk['create']?.(`${p}/new`, 'x', o)],
   create2: [[], (zk, _, p, o) => zk['create2']?.(`${p}/new`, 'x', o)],
@@ -165,7 +165,7 @@ export const CALLS: readonly Call[] = [
 const DIGEST = { scheme: 'digest', auth: 'bob:secret' };
 const BYTES = Array.from(Buffer.from(DIGEST.auth));
 
-/** Nothing works below a small limit. */
+/** Only large values, because nothing works with a small limit. */
 const LIMITS: Values = { null: null, '"60000"': '60000', '1000.5': 1000.5, '1e100': 1e100 };
 
 const CONNECT_OPTIONS: Readonly<Record<string, Values>> = {

@@ -49,7 +49,7 @@ for (const release of RELEASES) {
       release,
       'server/dist/config/accepted-keys.js',
     );
-    // Keys under "zabra." are ours to define: a release knew only those that it lists.
+    // Zabra defines the "zabra." keys itself, so a release knew only those that it lists.
     const shared = ALL_KEYS.filter(
       ({ key, property }) => !/^(zookeeper\.)?zabra\./.test(key ?? property ?? ''),
     );

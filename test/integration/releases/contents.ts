@@ -4,7 +4,7 @@ import type { ZooKeeperClient } from '@zabra/client';
 
 const READS_AT_ONCE = 200;
 
-/** Path, data, ACL and stat of each, in the order of their paths. */
+/** The path, data, ACL and stat of each znode, sorted by path. */
 export async function readContents(client: ZooKeeperClient): Promise<string> {
   const lines: string[] = [];
   let paths: readonly string[] = ['/'];

@@ -16,7 +16,7 @@ import { ROOT, type ServerKind, ServerProcess } from '../process/server-process.
 import { readContents } from './contents.ts';
 import { SUPER } from './load.ts';
 
-/** What it is a copy of: a standalone server, or a member of three. */
+/** The origin of an archive: a standalone server, or a member of an ensemble of three. */
 export type KeptName = 'alone' | 'member';
 
 export const CONTENTS = 'contents.txt';
@@ -25,13 +25,13 @@ const HOME = '@HOME@';
 const PORT = /@PORT-(\d+)@/g;
 const KEPT_FILES = /^(?:zoo\.cfg.*|data|log|contents\.txt)$/;
 const CONFIGURATION = /^zoo\.cfg/;
-/** Those of a member and of the two others. */
+/** The ports of the archived member and of its two peers. */
 const PORTS_MAX = 10;
 const SESSION_TIMEOUT_MS = 60_000;
 
 /**
- * Packs configuration, data and contents, with names for directory and ports: first the client port
- * and the health port.
+ * Archives the configuration, data and contents, with placeholders for the directory and the ports.
+ * `ports` starts with the client port and the health port.
  */
 export function keepHome(
   release: Release,
@@ -66,7 +66,7 @@ export class KeptHome {
     this.#ports = ports;
   }
 
-  /** A copy of its own, with free ports; `close` removes it. */
+  /** Unpacks a private copy that uses free ports; `close` removes it. */
   static async open(release: Release, name: KeptName): Promise<KeptHome> {
     const home = new KeptHome(await freePorts(PORTS_MAX));
     execFileSync('tar', ['-xzf', archiveOf(release, name), '-C', home.directory]);
@@ -78,12 +78,12 @@ export class KeptHome {
     return home;
   }
 
-  /** Starts a server on it, ends it, and says what it has: the digest, then all znodes. */
+  /** Runs a server on this copy and returns its contents: the digest, then all znodes. */
   async read(kind: ServerKind): Promise<{ readonly contents: string; readonly log: string }> {
     const [clientPort, healthPort] = this.#ports as [number, number];
     const at = (name: string): string => join(this.directory, name);
     const server = new ServerProcess(kind, at('zoo.cfg'), at('server.log'), clientPort);
-    // A member without the others serves whoever only reads.
+    // A member without a quorum can serve only in read-only mode.
     server.environment['SERVER_JVMFLAGS'] = '-Dreadonlymode.enabled=true';
     server.start();
     try {
@@ -98,7 +98,7 @@ export class KeptHome {
     }
   }
 
-  /** What the release said of it. */
+  /** The contents that the original release reported. */
   contents(): string {
     return readFileSync(join(this.directory, CONTENTS), 'utf8');
   }

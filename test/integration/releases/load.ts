@@ -6,16 +6,16 @@
 import { connect, isZooKeeperError, type ZooKeeperClient } from '@zabra/client';
 import { waitFor } from '../process/wait-for.ts';
 
-/** May read everything. */
+/** The super user, who may read everything. */
 export const SUPER = { scheme: 'digest', auth: 'super:secret' } as const;
 export const SUPER_DIGEST = 'super:lK75jTNcA+U9vtVEw5vB51mj/w4=';
 const READ = 1;
 const ALL = 31;
-/** Beyond the life of this data. */
+/** Long enough that the znodes never expire while the recorded data is in use. */
 const TTL_MS = 10 ** 12;
 const CLIENTS = 4;
 const DEADLINE_MS = 60_000;
-/** Outlives the servers' ends and the comparison. */
+/** Long enough to survive the server kills and the comparison. */
 export const SESSION_TIMEOUT_MS = 600_000;
 
 export class Load {
@@ -48,13 +48,13 @@ export class Load {
     return new Load(clients);
   }
 
-  /** Waits for so many more writes. */
+  /** Waits for `wanted` more writes. */
   async progress(wanted: number): Promise<void> {
     const until = this.#count + wanted;
     await waitFor('writes', DEADLINE_MS, () => this.#count >= until);
   }
 
-  /** The sessions live on. */
+  /** Stops the load without closing the sessions. */
   async end(): Promise<void> {
     this.#isOver = true;
     for (const client of this.#clients) client.abandon();
@@ -67,7 +67,7 @@ export class Load {
         await writeOne(client, root, n);
         this.#count++;
       } catch (error) {
-        // An answer that was lost, and what follows of it.
+        // Ignore lost replies and the errors that result from them.
         if (!isZooKeeperError(error)) throw error;
       }
     }

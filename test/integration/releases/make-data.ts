@@ -20,7 +20,7 @@ import { tearLog } from './tear-log.ts';
 
 const KILLS = 3;
 const WRITES_BETWEEN = 250;
-/** Short files, so that there are many, and all kinds of znodes. */
+/** Produces many small files, and enables all kinds of znodes. */
 const EXTRA = [
   'snapCount=300',
   'preAllocSize=64',
@@ -57,7 +57,7 @@ async function makeAlone(release: Release): Promise<void> {
   }
 }
 
-/** Of three that came one by one, the second. */
+/** Records the second member of an ensemble that grew to three, one server at a time. */
 async function makeMember(release: Release): Promise<void> {
   const sids = [1, 2, 3];
   await ChangingEnsemble.run(
@@ -88,7 +88,7 @@ async function makeMember(release: Release): Promise<void> {
   );
 }
 
-/** All of them at once, each time; they are down in the end. */
+/** Repeatedly kills all servers at once under load, and leaves them stopped. */
 async function killUnderLoad(servers: readonly ServerProcess[], at: string): Promise<void> {
   const start = async (): Promise<void> => {
     for (const server of servers) if (!server.running) server.start();

@@ -13,7 +13,7 @@ import { moduleOf, type Version } from './standalone.ts';
 
 type Exports = Readonly<Record<string, string | { readonly default: string }>>;
 
-/** Their arguments are not commander's, and `--help` is not theirs to answer. */
+/** Commands that do not parse their arguments with commander and do not handle `--help`. */
 const WITHOUT_HELP = new Set([
   'help',
   'server',
@@ -47,7 +47,7 @@ for (const release of RELEASES) {
   });
 }
 
-/** As `client ./session: SessionMachine.submit`. */
+/** Lists the exports in the form `client ./session: SessionMachine.submit`. */
 async function exportsOf(version: Version): Promise<string[]> {
   const names: string[] = [];
   for (const folder of ['protocol', 'client', 'server']) {
@@ -83,7 +83,7 @@ function membersOf(value: unknown): string[] {
   return names.filter((name) => name !== 'constructor');
 }
 
-/** Of a command and its subcommands, by their help texts. */
+/** The flags and subcommands in the release's help texts that the current help texts lack. */
 async function missingWords(release: Release, command: readonly string[]): Promise<string[]> {
   const [then, now] = await Promise.all([wordsOf(release, command), wordsOf('zabra', command)]);
   assert.ok(then.includes('--help'), `no help for "${command.join(' ')}"`);

@@ -32,7 +32,7 @@ export class Standalone {
     this.process = new ServerProcess(version, this.configFile, join(this.directory, 'log'), port);
   }
 
-  /** With its configuration file, not started yet. */
+  /** Creates the server and its configuration file without starting it. */
   static async prepare(version: Version, lines: readonly string[] = []): Promise<Standalone> {
     const [port] = (await freePorts(1)) as [number];
     return new Standalone(version, port, lines);
@@ -66,7 +66,7 @@ export async function moduleOf<Module>(version: Version, path: string): Promise<
   return (await import(pathToFileURL(join(rootOf(version), 'packages', path)).href)) as Module;
 }
 
-/** An earlier release lacks what was added later. */
+/** The client library of a version. Despite the type, an earlier release lacks later additions. */
 export function clientOf(version: Version): Promise<ClientLibrary> {
   return moduleOf(version, 'client/dist/index.js');
 }

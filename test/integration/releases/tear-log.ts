@@ -9,10 +9,10 @@ import { join } from 'node:path';
 const HEADER_BYTES = 16;
 /** Checksum and length. */
 const ENTRY_HEAD_BYTES = 12;
-/** Behind session and cxid. */
+/** The zxid follows the session ID and the cxid. */
 const ZXID_AT = ENTRY_HEAD_BYTES + 12;
 
-/** In the newest log of that directory. */
+/** Appends a torn entry to the newest log in `directory`. */
 export function tearLog(directory: string): void {
   const logs = readdirSync(directory).filter((name) => name.startsWith('log.'));
   const newest = logs.toSorted((a, b) => zxidOf(a) - zxidOf(b)).at(-1);

@@ -90,7 +90,7 @@ for (const [writer, reader] of DIRECTIONS) {
           second.withLock(other, lock, () => acquired++, { znodes }),
           second.withLease(other, lease, 1, () => acquired++, { znodes }),
         ];
-        // Each waiter has looked at the holder's znode once it watches something.
+        // A waiter that has set a watch has seen the holder's znode.
         await waitFor(
           'two waiters',
           DEADLINE_MS,

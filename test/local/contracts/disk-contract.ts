@@ -13,13 +13,13 @@ export interface DiskCompletion {
   readonly error: string | null;
 }
 
-/** A disk on trial, with two empty directories at first. */
+/** A disk under test, which starts with two empty directories. */
 export interface DiskOnTrial {
   readonly reader: DiskReader;
   submit(request: DiskRequest): void;
-  /** Waits until all that was submitted has completed; gives what came since the last call. */
+  /** Waits for all submitted requests, and returns the completions since the last call. */
   settle(): Promise<DiskCompletion[]>;
-  /** The process ends and another one opens the same directories; `reader` is a new one then. */
+  /** Simulates a process restart on the same directories, which replaces `reader`. */
   reopen(): Promise<void>;
   dispose(): Promise<void>;
 }
@@ -44,13 +44,13 @@ class Trial {
     return token;
   }
 
-  /** Submits one request, waits for it and wants it to succeed. */
+  /** Submits one request and asserts that it succeeds. */
   async done(wanted: Wanted): Promise<void> {
     const token = this.submit(wanted);
     assert.deepEqual(await this.disk.settle(), [{ token, error: null }]);
   }
 
-  /** Submits one request and wants it to fail with a reason. */
+  /** Submits one request and asserts that it fails with a reason. */
   async refused(wanted: Wanted): Promise<void> {
     const token = this.submit(wanted);
     const completions = await this.disk.settle();
@@ -59,7 +59,7 @@ class Trial {
     assert.ok((completions[0]?.error ?? '').length > 0, 'wanted a reason');
   }
 
-  /** A read that is asked for, of up to `count` bytes; the request when it is complete. */
+  /** Submits a read of up to `count` bytes, and returns the completed request. */
   async read(
     directory: DiskDirectory,
     name: string,

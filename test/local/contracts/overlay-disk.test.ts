@@ -26,7 +26,7 @@ class OverlayDiskOnTrial implements DiskOnTrial {
     return completions;
   }
 
-  /** There is nothing to open again: what was rehearsed is in memory. */
+  /** There is nothing to reopen: the writes of a dry run exist only in memory. */
   async reopen(): Promise<void> {}
 
   async dispose(): Promise<void> {

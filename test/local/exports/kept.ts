@@ -3,15 +3,15 @@
  * compare the current types with the released declarations.
  */
 
-/** Programs read values of the type: all that it had is there. */
+/** For types that programs only read: every released member must still exist. */
 export type Has<Now, Then> = [Now] extends [Then] ? true : false;
 
-/** Programs write values of the type as well: what they wrote is still one, to the last option. */
+/** For types that programs also construct: old values stay valid, optional fields included. */
 export type Same<Now, Then> = [Now, Then, NameIn<Then>] extends [Then, Now, NameIn<Now>]
   ? true
   : false;
 
 type NameIn<T> = T extends unknown ? keyof T : never;
 
-/** The compiler names the first that is not true. */
+/** Requires every check to be true; the compiler reports the first that is not. */
 export type All<Kept extends Readonly<Record<string, true>>> = Kept;

@@ -8,7 +8,7 @@ import { expectThat } from './finding.ts';
 import { HealthySessions } from './healthy.ts';
 import { Ledger } from './ledger.ts';
 
-/** Of the janitor, and of the healthy sessions. */
+/** The janitor's session and the healthy sessions. */
 const OWN_SESSIONS = 1 + HealthySessions.count.sessions;
 
 export class Audit {

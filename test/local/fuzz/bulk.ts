@@ -23,7 +23,7 @@ export interface Bulk {
 const HEADER_BYTES = 8;
 const MULTI_END_BYTES = 9;
 
-/** Many small requests of one kind that come together, of about `bytesMax` in all. */
+/** A burst of small requests of one kind, about `bytesMax` bytes in total. */
 export function flood(prng: Prng, bytesMax: number): Bulk {
   if (prng.chance(1, 5)) return authFlood(bytesMax);
   const opcode = prng.pick([OpCode.getData, OpCode.exists, OpCode.ping, OpCode.setData]);
@@ -39,7 +39,7 @@ export function flood(prng: Prng, bytesMax: number): Bulk {
   return { what: opName(opcode), bytes };
 }
 
-/** Each says that it is somebody else. */
+/** A burst of auth requests, each with a different identity. */
 function authFlood(bytesMax: number): Bulk {
   const frames: Uint8Array[] = [];
   for (let bytes = 0; bytes < bytesMax; bytes += frames.at(-1)?.length ?? 0) {
@@ -60,7 +60,7 @@ function setDataRest(w: JuteWriter): void {
   w.int(-1);
 }
 
-/** One with a frame of about `frameBytes`. */
+/** One request with a frame of about `frameBytes` bytes. */
 export function bulkRequest(prng: Prng, frameBytes: number): Bulk {
   const headroom = frameBytes - HEADER_BYTES;
   const opcode = prng.pick([...WRITERS.keys()]);
@@ -83,7 +83,7 @@ const WRITERS: ReadonlyMap<number, Write> = new Map<number, Write>([
   [OpCode.auth, longCredentials],
 ]);
 
-/** The one that may be exactly as long as is wanted. */
+/** The only bulk request that can have exactly the requested length. */
 function setData(w: JuteWriter, end: number): void {
   w.string('/a');
   w.bytes(new Uint8Array(Math.max(0, end - w.position - 8)));
@@ -109,7 +109,7 @@ function setWatches(w: JuteWriter, end: number, prng: Prng): void {
   const isEmpty = prng.chance(1, 2);
   for (let list = 0; list < 5; list++) {
     const countOffset = w.reserve(4);
-    // All in the last of the lists.
+    // Put all paths in the last list.
     const listEnd = list === 4 ? end - 16 : 0;
     let count = 0;
     for (; w.position < listEnd; count++) w.string(isEmpty ? '' : `/w/${count}`);
@@ -137,7 +137,7 @@ function multi(w: JuteWriter, end: number, prng: Prng): void {
       w.int(1);
     }
   }
-  // So much may be prepared, but not stay.
+  // End with a failing check, so that the operations are prepared but not applied.
   if (kind > 0) {
     header(w, OpCode.check);
     w.string(HEALTHY_ROOT);
@@ -146,7 +146,7 @@ function multi(w: JuteWriter, end: number, prng: Prng): void {
   writeEnd(w);
 }
 
-/** Each of them asks for the biggest znode there is. */
+/** Each operation reads the largest znode. */
 function multiRead(w: JuteWriter, end: number, prng: Prng): void {
   const opcode = prng.pick([OpCode.getData, OpCode.getChildren]);
   while (w.position + 30 + MULTI_END_BYTES < end) {

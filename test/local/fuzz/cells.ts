@@ -7,7 +7,7 @@ export type Outcome = 'answered' | 'refused' | 'closed' | 'silent';
 
 export const OUTCOMES: readonly Outcome[] = ['answered', 'refused', 'closed', 'silent'];
 
-/** One message on its way. */
+/** One message sent to the server. */
 export interface Delivery {
   readonly what: string;
   readonly state: string;
@@ -15,7 +15,7 @@ export interface Delivery {
 }
 
 type CellRow = readonly [what: string, state: string, outcome: Outcome, count: number];
-/** As messages between processes carry them. */
+/** The serialized form, for messages between processes. */
 export type CellRows = readonly CellRow[];
 type Counts = Record<Outcome, number>;
 

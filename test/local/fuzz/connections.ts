@@ -13,14 +13,14 @@ import { expectBounded } from './retained.ts';
 
 export class FuzzedConnections {
   readonly cells = new Cells();
-  /** Inputs that the server has got at least the first byte of. */
+  /** The number of inputs of which the server received at least one byte. */
   inputCount = 0;
   connectionCount = 0;
   readonly #fixture: Fixture;
   readonly #rules: Rules;
   #clients: FuzzClient[] = [];
   #messages: Message[] = [];
-  /** Of a connection that was lost; it lives until it expires, or somebody ends it. */
+  /** The session of a lost connection, which lives until it expires or is closed. */
   #lostSession: SessionId | null = null;
 
   constructor(fixture: Fixture) {
@@ -31,32 +31,32 @@ export class FuzzedConnections {
     this.#rules = { frameBytesMax: juteMaxBufferBytes, mayAlwaysClose };
   }
 
-  /** A turn is open then. */
+  /** Opens a fuzzed connection, and leaves a turn open. */
   connect(label: string): FuzzClient {
     const client = this.#fixture.connect();
     client.label = label;
     client.conversation = new Conversation(this.#rules);
-    // What becomes of it is decided by the servers among themselves.
+    // Without a role, the server may close the connection, depending on the other servers.
     client.conversation.mayClose = !this.#fixture.hasRole;
     this.#clients.push(client);
     this.connectionCount++;
     return client;
   }
 
-  /** Something is going to be said; it is counted once the server gets it. */
+  /** Registers a message to be sent; it is counted once the server receives it. */
   message(what: string): Message {
     const message: Message = { what, delivery: null };
     this.#messages.push(message);
     return message;
   }
 
-  /** The newest session of a connection that is open now, or was. */
+  /** The newest session of a current or earlier connection. */
   get session(): SessionId | null {
     const client = this.#clients.findLast(({ conversation }) => conversation?.session);
     return client?.conversation?.session ?? this.#lostSession;
   }
 
-  /** Somebody asks for that session: whoever has it may lose its connection. */
+  /** A client asks to resume this session, so its current connection may be closed. */
   onSessionNamed({ hi, lo }: SessionId): void {
     for (const { conversation } of this.#clients) {
       const session = conversation?.session ?? null;
@@ -72,12 +72,12 @@ export class FuzzedConnections {
     }
   }
 
-  /** Now, while it may be waiting for something. */
+  /** Checks the connection's memory use now, while it may still have work queued. */
   expectBounded({ connection }: FuzzClient): void {
     expectBounded(connection, this.#rules.frameBytesMax);
   }
 
-  /** Everything that waits goes on, everything is answered, and the connections end. */
+  /** Unblocks the log and the clients, checks that all is answered, and closes the connections. */
   settle(beforeHangUp?: () => void): void {
     const fixture = this.#fixture;
     fixture.isLogStuck = false;

@@ -27,7 +27,7 @@ const HEADER_BYTES = 8;
 const REPLY_HEADER_BYTES = 16;
 const SYNC_CONNECTED = 3;
 const EVENT_TYPE_MAX = 7;
-/** What a request that cannot be decoded may be told. */
+/** The error codes allowed in the reply to an undecodable request. */
 const REFUSALS: ReadonlySet<number> = new Set([
   ErrorCode.MARSHALLINGERROR,
   ErrorCode.UNIMPLEMENTED,
@@ -35,7 +35,7 @@ const REFUSALS: ReadonlySet<number> = new Set([
   ErrorCode.NOTREADONLY,
   ErrorCode.SESSIONCLOSEDREQUIRESASLAUTH,
 ]);
-/** Their failure, or their success, ends the connection. */
+/** Operations that close the connection when they fail (or, for closeSession, succeed). */
 const CLOSERS: ReadonlySet<number> = new Set([OpCode.auth, OpCode.sasl, OpCode.closeSession]);
 
 interface Asked {
@@ -46,7 +46,7 @@ interface Asked {
 }
 
 interface Segment {
-  /** Offset in the stream of its first byte. */
+  /** The stream offset of the first byte. */
   readonly start: number;
   readonly delivery: Delivery | null;
 }
@@ -58,27 +58,27 @@ export interface Rules {
 }
 
 export class Conversation {
-  /** Of the session that this connection has got; null before. */
+  /** The ID of this connection's session; null until it has one. */
   session: { readonly hi: number; readonly lo: number } | null = null;
-  /** The server answers a four-letter word, if it answers. */
+  /** Whether the server treats the input as a four-letter word, which it may leave unanswered. */
   isWord = false;
-  /** The server has a reason to close it that lies elsewhere. */
+  /** Whether the server may close the connection for a reason unrelated to its input. */
   mayClose = false;
-  /** The client has said something that may end it. */
+  /** Whether the client sent something that justifies closing the connection. */
   #isAtFault = false;
   readonly #rules: Rules;
   #bytes = new Uint8Array(0);
-  /** Offset in the stream of the first of `#bytes`. */
+  /** The stream offset at which `#bytes` starts. */
   #position = 0;
   #segments: Segment[] = [];
-  /** In order; those before `#head` are answered. */
+  /** The requests in order; those before `#head` have been answered. */
   #asked: Asked[] = [];
   #head = 0;
-  /** The ConnectRequest, once it is whole. */
+  /** The ConnectRequest, once it is complete. */
   #connect: Uint8Array | null = null;
   #connectDelivery: Delivery | null = null;
   #isDoomed = false;
-  /** Messages that nothing has become of yet. */
+  /** Messages whose outcome is still pending. */
   #open: Delivery[] = [];
 
   constructor(rules: Rules) {
@@ -121,7 +121,7 @@ export class Conversation {
     this.#onReply(xid, view.getInt32(12), frame.length);
   }
 
-  /** The connection has ended; `isByServer` also when it was told nicely. */
+  /** The connection has closed; `isByServer` includes a graceful close by the server. */
   onClosed(isByServer: boolean): void {
     const hasReason = this.mayClose || this.#isAtFault || this.#rules.mayAlwaysClose;
     // A ConnectRequest may be refused for many reasons.
@@ -135,7 +135,7 @@ export class Conversation {
     this.#finish(isByServer ? 'closed' : 'silent');
   }
 
-  /** The server has come to rest: everything is answered. */
+  /** The server is idle, so every request must have been answered. */
   onRest(): void {
     expectThat(!this.#isDoomed, () => 'The server goes on with what is no frame, or no request');
     const first = this.#asked[this.#head];
@@ -243,7 +243,7 @@ export class Conversation {
     this.#head++;
     expectThat(asked !== undefined, () => `A reply with xid ${xid} answers nothing`);
     const { opcode, verdict, delivery } = asked;
-    // A ping that is refused is a request like others.
+    // A refused ping is answered with its own xid, like any other request.
     const wanted = opcode === OpCode.ping && err === ErrorCode.OK ? Xid.PING : asked.xid;
     expectThat(
       xid === wanted,
@@ -260,12 +260,12 @@ export class Conversation {
   }
 }
 
-/** Its answer, or its failure, may be the end of the connection. */
+/** Whether the operation's success or failure may close the connection. */
 function mayEnd(opcode: number): boolean {
   return CLOSERS.has(opcode) || !CLIENT_OPCODES.has(opcode);
 }
 
-/** Whether it is an event and nothing else: a request may have the xid of notifications. */
+/** Whether the frame is a watch event. Its xid is not enough: a request may use the same one. */
 function isEvent(frame: Uint8Array, view: DataView): boolean {
   if (frame.length < REPLY_HEADER_BYTES + 12) return false;
   const type = view.getInt32(16);

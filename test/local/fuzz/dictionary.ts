@@ -6,11 +6,11 @@
 
 import type { Prng } from '@zabra/protocol';
 
-/** The healthy sessions live below; whoever else writes there is refused by its ACL. */
+/** The root of the healthy sessions' znodes. Its ACL refuses writes by other clients. */
 export const HEALTHY_ROOT = '/healthy';
 
 const NAMES = ['a', 'b', 'c', 'd'] as const;
-/** Mostly there, so that operations meet. */
+/** Paths that usually exist, so that operations act on the same znodes. */
 const COMMON: readonly string[] = ['/a', '/a', '/a/a', '/a/b', '/b'];
 const FIXED: readonly string[] = [
   '/',
@@ -31,7 +31,7 @@ const FIXED: readonly string[] = [
   '/keeper/api_version',
   '/keeper/feature_flags',
 ];
-/** What would be a line, a field, a label or an escape sequence of its own in some report. */
+/** Strings that would inject a line, field, label or escape sequence into a report if unescaped. */
 const MARKUP: readonly string[] = [
   'x\nzk_made_up\t1\n',
   'x\tresult=success\r\nsession=0x1',
@@ -77,7 +77,7 @@ export const INTS: readonly number[] = [
   0x100000, 0x7fffffff, -0x7fffffff, -0x80000000,
 ];
 
-/** Halves of longs: what zxids, times and versions of configurations are made of (ruling 5). */
+/** 64-bit values as two halves, for zxids, times and configuration versions (ruling 5). */
 export const LONGS: readonly (readonly [hi: number, lo: number])[] = [
   [0, 0],
   [0, 1],
@@ -96,7 +96,7 @@ export const LONGS: readonly (readonly [hi: number, lo: number])[] = [
   [0x100, 0],
 ];
 
-/** Of watchers, and beyond. */
+/** Watcher types, both valid and out of range. */
 export const KINDS: readonly number[] = [1, 2, 3, 3, 4, 5, 0, 6, -1, 0x7fffffff];
 
 export const VERSIONS: readonly number[] = [
@@ -167,7 +167,7 @@ export const MEMBER_TEXTS: readonly (string | null)[] = [
   '\u0000',
 ];
 
-/** A path that a careful client could use. */
+/** A path that a well-behaved client could use. */
 function ordinaryPath(prng: Prng): string {
   const draw = prng.below(10);
   if (draw < 2) return prng.pick(FIXED);
@@ -177,7 +177,7 @@ function ordinaryPath(prng: Prng): string {
   return path;
 }
 
-/** One that is there, or for a create one that is not. */
+/** An existing path or, for a create, a new one. */
 export function carefulPath(prng: Prng, isNew: boolean): string {
   const path = prng.pick(COMMON);
   return isNew ? `${path}/n${prng.below(1000)}` : path;

@@ -10,16 +10,16 @@ import { CLIENT_OPCODES } from './schema.ts';
 import type { ServerKind } from './servers.ts';
 import { statesOf } from './states.ts';
 
-/** So many inputs cannot miss a state. */
+/** A run with this many inputs must reach every state. */
 const EVERY_STATE_INPUTS = 20_000;
-/** So many cannot miss to have an operation carried out. */
+/** A run with this many inputs must execute every operation. */
 const EVERY_OPERATION_INPUTS = 80_000;
-/** So many cannot miss an operation in a state. */
+/** A run with this many inputs must send every operation in every state. */
 const EVERY_CELL_INPUTS = 400_000;
 /** Refused by every server that is fuzzed. */
 const NEVER_DONE: ReadonlySet<number> = new Set([OpCode.reconfig]);
 
-/** What was expected and never met, in words. */
+/** Describes the expected coverage that the run did not reach. */
 export function missing(cells: Cells, kinds: readonly ServerKind[]): readonly string[] {
   const inputs = cells.total();
   const states = [...new Set(kinds.flatMap(statesOf).map(({ name }) => name))];

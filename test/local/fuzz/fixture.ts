@@ -37,7 +37,7 @@ export interface Host {
 
 export class Fixture {
   readonly kind: ServerKind;
-  /** As it stands after the kind's changes. */
+  /** The configuration, with the overrides of the server kind applied. */
   readonly config: PeerConfig;
   /** All members, one for a standalone server. */
   readonly hosts: readonly Host[];
@@ -47,16 +47,16 @@ export class Fixture {
   readonly events: LogEvent[] = [];
   readonly clients = new Map<number, FuzzClient>();
   nowMs: number = START_MS;
-  /** Counts turns; a client may tell whether something was in the present one. */
+  /** Counts turns, so that a client can check whether something happened in the current one. */
   turnCount = 0;
   isTurnOpen = false;
-  /** Time that the longest turn took since somebody set it to 0. */
+  /** The duration of the longest turn since this was last reset to 0. */
   longestTurnMs = 0;
-  /** False from when its links are broken until it serves again. */
+  /** False from when the fuzzed server's links are broken until it serves again. */
   hasRole = true;
   readonly #target: Host;
   #gone: FuzzClient[] = [];
-  /** Called about once a second of the fixture's time, in a turn: whoever keeps a session pings. */
+  /** Called during a turn about once per simulated second, so that sessions can ping. */
   onSecond: () => void;
   /** Called with each log event of the server that is fuzzed. */
   onEvent: ((event: LogEvent) => void) | null = null;
@@ -72,7 +72,7 @@ export class Fixture {
     this.config = configOf(kind.config);
     this.hosts = sids.map((sid) => makeHost(kind, sid));
     this.net = new LinkNet(this.hosts);
-    // Without history the highest number leads.
+    // With empty logs, the highest sid wins the election.
     this.#target = this.hosts.at(kind.place === 'leader' ? -1 : 0) as Host;
     this.#target.disk.tap = this.tap;
     this.openTurn();
@@ -86,7 +86,7 @@ export class Fixture {
     return this.#target.peer;
   }
 
-  /** What all disks in memory hold. */
+  /** The total size of all in-memory disks. */
   get diskBytes(): number {
     return this.hosts.reduce((sum, { disk }) => sum + disk.heldBytes, 0);
   }
@@ -95,7 +95,7 @@ export class Fixture {
     return this.peer.status().serving;
   }
 
-  /** No transaction becomes durable anywhere until it is false again. */
+  /** While true, no transaction becomes durable on any server. */
   set isLogStuck(stuck: boolean) {
     for (const { disk } of this.hosts) disk.isLogStuck = stuck;
   }
@@ -122,7 +122,7 @@ export class Fixture {
     this.onSecond();
   }
 
-  /** Ends the turn; true when another one would do something by itself. */
+  /** Ends the turn. Returns true if another turn would have work without new input. */
   closeTurn(): boolean {
     if (!this.isTurnOpen) return false;
     let moved = false;
@@ -140,13 +140,13 @@ export class Fixture {
     return this.closeTurn();
   }
 
-  /** Turns until nothing more happens by itself. */
+  /** Runs turns until the servers are idle. */
   run(): void {
     for (let count = 0; count < TURNS_MAX; count++) if (!this.turn()) return;
     throw new Error(`The server does not come to rest within ${TURNS_MAX} turns`);
   }
 
-  /** Lets time pass in steps that no server takes for a stall. */
+  /** Advances time in steps small enough that no server detects a stall. */
   pass(ms: number): void {
     const stepMs = 100;
     this.run();
@@ -164,7 +164,7 @@ export class Fixture {
     }
   }
 
-  /** A connection that has said nothing yet; a turn is open then. */
+  /** Opens a connection without sending anything, and leaves a turn open. */
   connect(): FuzzClient {
     this.openTurn();
     this.#lastPort = (this.#lastPort + 1) % 50_000;
@@ -174,12 +174,12 @@ export class Fixture {
     return client;
   }
 
-  /** The connection has ended, by whoever's wish; the machine hears of it in the next turn. */
+  /** Either side closed the connection; the state machine is notified in the next turn. */
   onGone(client: FuzzClient): void {
     this.#gone.push(client);
   }
 
-  /** Its links break, and others decide without it: with that its role ends, sooner or later. */
+  /** Isolates the fuzzed server. The others continue without it, and it later loses its role. */
   breakLinks(): void {
     this.hasRole = false;
     this.net.isolate(this.#target);
@@ -190,14 +190,14 @@ export class Fixture {
     this.until('the end of the role', () => !this.isServing);
   }
 
-  /** Back in its place, serving. */
+  /** Reconnects the fuzzed server and waits until it serves in its original role. */
   regainRole(): void {
     this.net.rejoin();
     this.#awaitAll();
-    // Not earlier: clients that the server has kept would ping, and then be disconnected.
+    // Set only now, or clients that the server has kept would ping and be disconnected.
     this.hasRole = true;
     if (this.kind.place !== 'leader' || this.peer.status().role === 'leader') return;
-    // Of two with the same history the one with the higher number leads: the third stands back.
+    // Isolate the current leader: the other two have the same history, so the higher sid wins.
     const present = this.hosts.find(({ peer }) => peer.status().role === 'leader') as Host;
     this.net.isolate(present);
     this.until('its election', () => this.peer.status().role === 'leader' && this.isServing);

@@ -17,7 +17,7 @@ export interface SessionId {
   readonly lo: number;
 }
 
-/** Null asks for a new session. */
+/** A ConnectRequest; a null `session` asks for a new one. */
 export function connectFrame(session: SessionId | null, readOnly = false): Uint8Array {
   const w = new JuteWriter(64);
   w.int(0);
@@ -65,7 +65,7 @@ export function getDataFrame(xid: number, path: string): Uint8Array {
   });
 }
 
-/** Of so many operations; every other time the last one makes it fail. */
+/** A multi of `count` operations; with `fails`, a failing check is appended. */
 export function bigMultiFrame(xid: number, count: number, fails: boolean): Uint8Array {
   const ops = Array.from({ length: count }, (_, index): MultiOp => {
     if (index % 3 > 0) return { type: OpCode.check, request: { path: '/', version: -1 } };

@@ -10,10 +10,10 @@ import type { Delivery } from './cells.ts';
 import type { Conversation } from './conversation.ts';
 import { observe } from './observe.ts';
 
-/** One read of a socket. */
+/** The maximum size of one socket read. */
 export const READ_BYTES_MAX = 64 * 1024;
 
-/** What bytes belong to; it becomes a delivery when the server gets the first of them. */
+/** A message being sent. `delivery` is set when the server receives its first byte. */
 export interface Message {
   readonly what: string;
   delivery: Delivery | null;
@@ -26,25 +26,25 @@ export interface FrameEnd {
 
 export class FuzzClient {
   readonly connection: ClientConnection;
-  /** Hears what comes; null drops it. */
+  /** Receives the incoming frames; if null, they are dropped. */
   end: FrameEnd | null = null;
   /** If set, it receives all bytes, which are then not split into frames. */
   onBytes: ((bytes: Uint8Array) => void) | null = null;
-  /** Of a client that is judged. */
+  /** Set if this client's replies are validated. */
   conversation: Conversation | null = null;
-  /** How the server has closed it. */
+  /** How the server closed the connection, if it did. */
   closed: '' | 'gently' | 'cut' = '';
-  /** What states have to remember. */
+  /** The state that this client was created for, if the connection does not show it. */
   label = '';
   readonly #fixture: Fixture;
   #isGone = false;
-  /** The turn in which the server has last read, and how much came after it had paused. */
+  /** The last turn in which the server read, and the bytes delivered after it paused reading. */
   #readTurn = -1;
   #lateBytes = 0;
   #unread: { readonly bytes: Uint8Array; readonly message: Message | null }[] = [];
   #isReading = true;
   #heldBytes: Uint8Array[] = [];
-  /** The beginning of a frame. */
+  /** The start of an incomplete frame. */
   #partial = new Uint8Array(0);
 
   constructor(fixture: Fixture, connection: ClientConnection) {
@@ -56,7 +56,7 @@ export class FuzzClient {
     return this.closed !== '' || this.#isGone;
   }
 
-  /** Hands over one read; a turn is open. What the server does not read now comes later. */
+  /** Sends bytes during an open turn. Those that the server does not read now are queued. */
   feed(bytes: Uint8Array, message: Message | null = null): void {
     if (this.isOver) return;
     for (let at = 0; at < bytes.length; at += READ_BYTES_MAX) {
@@ -66,7 +66,7 @@ export class FuzzClient {
     }
   }
 
-  /** At the beginning of a turn. */
+  /** Delivers the queued bytes; called at the start of a turn. */
   deliverUnread(): void {
     while (this.#unread.length > 0 && !this.isOver && !this.connection.pauseReading) {
       const next = this.#unread.shift();
@@ -78,7 +78,7 @@ export class FuzzClient {
     this.#isReading = false;
   }
 
-  /** The network takes everything at once; the server hears of it in its next turn. */
+  /** Resumes reading and drains all pending output, which the server sees in its next turn. */
   startReading(): void {
     if (this.#isReading) return;
     this.#isReading = true;
@@ -94,7 +94,7 @@ export class FuzzClient {
     this.#fixture.onGone(this);
   }
 
-  /** From the fixture: the turn is over. True when the server has closed the connection. */
+  /** Called by the fixture after a turn. Returns true if the server closed the connection. */
   takeOutput(): boolean {
     const { connection } = this;
     if (this.isOver) return false;
@@ -136,7 +136,7 @@ export class FuzzClient {
       this.#readTurn = this.#fixture.turnCount;
       this.#lateBytes = 0;
     }
-    // A connection that closes does not hear it any more.
+    // A closing connection ignores further input.
     const isHeard = connection.state !== 'closing';
     if (isHeard || delivery !== null) {
       this.conversation?.onSent(isHeard ? bytes : new Uint8Array(0), delivery);

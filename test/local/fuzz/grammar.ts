@@ -10,16 +10,16 @@ import { ALL_OPCODES, type Field, MULTI_READS, MULTI_WRITES, SCHEMAS } from './s
 
 /** A message before its mutation. */
 export interface Draft {
-  /** With the frame's length in front, unless it is no frame. */
+  /** Includes the length prefix, if the message is a frame. */
   readonly bytes: Uint8Array;
-  /** Where int32 lengths and counts stand, that of the frame first. */
+  /** The offsets of the int32 lengths and counts, starting with the frame length. */
   readonly lengthOffsets: readonly number[];
 }
 
 const HEADER_BYTES = 9;
 const ORDINARY_MODES: readonly number[] = [0, 0, 1, 2, 3];
 const ADD_WATCH_MODES: readonly number[] = [0, 1];
-/** What makes znodes, and with which flags. */
+/** The create operations, each with its flags. */
 const MODES: ReadonlyMap<number, readonly number[]> = new Map([
   [OpCode.create, ORDINARY_MODES],
   [OpCode.create2, ORDINARY_MODES],
@@ -32,14 +32,14 @@ const XIDS: readonly number[] = [0, -1, -2, -4, -8, -9, 0x7fffffff, -0x80000000]
 
 export class Grammar {
   readonly #prng: Prng;
-  /** Valid answers to a challenge, as far as they are known; SASL tokens are drawn from here. */
+  /** The SASL tokens to choose from, including the known valid responses to a challenge. */
   readonly #tokens: readonly Uint8Array[];
   readonly #w = new JuteWriter(4096);
   #offsets: number[] = [];
   #xid = 0;
-  /** The request is one that a careful client would send. */
+  /** Whether the current request is one that a well-behaved client would send. */
   #isCareful = false;
-  /** Of the operation that is written now. */
+  /** The opcode of the operation being written. */
   #opcode = 0;
 
   constructor(prng: Prng, tokens: readonly Uint8Array[]) {
@@ -77,7 +77,7 @@ export class Grammar {
     if (!this.#isCareful || !this.#carefulField(field)) this.#anyField(field);
   }
 
-  /** False for a field that is as good as any. */
+  /** Writes a well-behaved value for the field. Returns false if any value will do. */
   #carefulField(field: Field): boolean {
     const prng = this.#prng;
     const w = this.#w;
@@ -207,7 +207,7 @@ export class Grammar {
     const prng = this.#prng;
     const count = prng.chance(1, 50) ? 60 : prng.below(5);
     for (let index = 0; index < count; index++) this.#operation(prng.pick(allowed));
-    // Now and then something that may not stand there, or only for Keeper, or a multi in a multi.
+    // Occasionally add an operation that is invalid here or Keeper-only, or a nested multi.
     if (prng.chance(1, 8)) this.#operation(prng.pick(ALL_OPCODES));
     if (prng.chance(1, 40)) this.#operation(OpCode.multi);
     if (!prng.chance(1, 40)) this.#header(OpCode.error, 1);
@@ -216,7 +216,7 @@ export class Grammar {
   #operation(opcode: number): void {
     this.#header(opcode, 0);
     this.#opcode = opcode;
-    // Each level of nesting ends by chance, and soon.
+    // Each further level of nesting is unlikely, so the recursion soon ends.
     this.#fields(SCHEMAS.get(opcode) ?? []);
   }
 

@@ -35,12 +35,12 @@ export class HealthyPair {
     return pair;
   }
 
-  /** What the fuzzed clients are to find there. */
+  /** Creates the znodes that the fuzzed clients expect. */
   async setStage(znodes: readonly (readonly [path: string, text: string])[]): Promise<void> {
     for (const [path, text] of znodes) await this.#writer.create(path, text);
   }
 
-  /** Rejects with what was wrong. */
+  /** Stops both clients; rejects if a check failed. */
   async end(): Promise<void> {
     this.#isStopping = true;
     await this.#loop;

@@ -28,15 +28,15 @@ const NODE_COUNT = 4;
 const ACL = [
   { perms: 31, scheme: 'digest', id: digestIdentity(HEALTHY_CREDENTIALS, 'sha1', HASHES) },
 ];
-/** Requests of both that may be on their way at once. */
+/** The maximum number of requests in flight for both sessions together. */
 const ASKED_MAX = 40;
 const RECURSIVE = 1;
 
 interface HealthyNode {
   readonly path: string;
-  /** After the last write that was asked for. */
+  /** The version after the last write that was sent. */
   version: number;
-  /** Changes that the watcher was told of. */
+  /** The number of change events that the watcher received. */
   eventCount: number;
 }
 
@@ -70,15 +70,15 @@ export class HealthySessions {
     this.#watch();
   }
 
-  /** Answers that they were given. */
+  /** The number of replies that both sessions received. */
   get answeredCount(): number {
     return this.#answeredCount;
   }
 
-  /** How many sessions and watches are theirs. */
+  /** The number of sessions and watches that the healthy clients own. */
   static readonly count = { sessions: 2, watches: 1 };
 
-  /** Asks for something, as the number decides; a turn is open then. */
+  /** Sends a request selected by `choice`, and leaves a turn open. */
   act(choice: number): void {
     if (this.#askedCount - this.#answeredCount >= ASKED_MAX || !this.#writer.isOpen) return;
     const node = this.#nodes[choice % NODE_COUNT] as HealthyNode;
@@ -98,7 +98,7 @@ export class HealthySessions {
     }
   }
 
-  /** Everything they asked is answered, and the watcher has heard of every change. */
+  /** Checks that every request was answered and that the watcher saw every change. */
   expectRest(): void {
     const waiting = this.#askedCount - this.#answeredCount;
     expectThat(waiting === 0, () => `The healthy sessions wait for ${waiting} answers at rest`);
@@ -114,13 +114,13 @@ export class HealthySessions {
     for (const client of [this.#writer, this.#watcher]) if (client.isOpen) this.#ping(client);
   }
 
-  /** The server's role is about to end, and with it their connections. */
+  /** Allows the connections to close, because the server is about to lose its role. */
   letGo(): void {
     this.#writer.letGo();
     this.#watcher.letGo();
   }
 
-  /** As clients do when a server is there again: the same sessions, and what was watched. */
+  /** Reconnects with the same sessions and restores the watch, as real clients do. */
   comeBack(): void {
     if (this.#writer.isOpen && this.#watcher.isOpen) return;
     this.#connect();
@@ -169,7 +169,7 @@ export class HealthySessions {
     };
     this.#ask(client, OpCode.getData, write, (r) => {
       const data = Buffer.from(r.bytes() ?? new Uint8Array(0)).toString();
-      // The watcher reads what is committed, and has heard of it before.
+      // The watcher reads committed data, and must have received its event first.
       const wanted = client === this.#writer ? version : node.eventCount;
       const text = Buffer.from(dataOf(wanted)).toString();
       expectThat(data === text, () => `${client.name} reads "${data}", wanted "${text}"`);
@@ -221,7 +221,7 @@ export class HealthySessions {
   }
 }
 
-/** It says which version it is of. */
+/** Znode data that contains its own version. */
 function dataOf(version: number): Uint8Array {
   return new TextEncoder().encode(`version ${version}`);
 }

@@ -17,13 +17,13 @@ import { serverKind } from './servers.ts';
 const CONNECTIONS = 12;
 const FRAME_BYTES_MAX = JUTE_MAXBUFFER_DEFAULT;
 const PLAIN = serverKind('plain');
-/** So many requests of others in process keep nobody from being read. */
+/** The limit is so high that other clients' outstanding requests never throttle a connection. */
 const KIND = { ...PLAIN, config: { ...PLAIN.config, globalOutstandingLimit: 1_000_000 } };
-/** Objects around the bytes of a connection, its session and its buffers for output. */
+/** The per-connection overhead: its objects, its session and its output buffers. */
 const OVERHEAD_BYTES = 64 * 1024;
 const ALLOWED_BYTES = 2 * FRAME_BYTES_MAX + READ_BYTES_MAX + OVERHEAD_BYTES;
 
-/** Sends in reads of a socket, for as long as the server reads, and one read more. */
+/** Sends chunks the size of a socket read until the server pauses, and then one more. */
 function pour(
   fixture: Fixture,
   client: FuzzClient,
@@ -38,7 +38,7 @@ function pour(
     for (let at = 0; at < bytes.length && !isLast; at += READ_BYTES_MAX) {
       isLast = connection.pauseReading;
       const part = bytes.subarray(at, at + READ_BYTES_MAX);
-      // Straight to the machine: what it does not take is not kept here either.
+      // Feed the state machine directly, so that the test itself retains no unread bytes.
       fixture.peer.onClientBytes(connection.id, part, 0, part.length);
       sent += part.length;
     }

@@ -16,13 +16,13 @@ export interface Input {
   readonly bytes: Uint8Array;
   /** Offsets at which its bytes are cut into reads. */
   readonly cuts: readonly number[];
-  /** A turn of the server after each read, and not only after the last. */
+  /** Whether the server runs a turn after each read, instead of only after the last. */
   readonly isSlow: boolean;
-  /** So many of its last bytes come together with the next input. */
+  /** The number of trailing bytes that are held back and sent with the next input. */
   readonly kept: number;
-  /** Turns after it. */
+  /** The number of turns to run after this input. */
   readonly turns: number;
-  /** Sent from the state of its visit, whatever became of that, and not just wherever it is now. */
+  /** Whether to re-enter the visit's state first, if the connection has left it. */
   readonly isFresh: boolean;
   /** Decides what the healthy sessions do meanwhile; -1 for nothing. */
   readonly healthy: number;
@@ -41,7 +41,7 @@ export function inputCount(batch: Batch): number {
   return batch.reduce((sum, { inputs }) => sum + inputs.length, 0);
 }
 
-/** What a failure of the past looked like, as it stands in a file. */
+/** A past failure, as stored in a regression file. */
 export interface Regression {
   /** The server's kind. */
   readonly server: string;
@@ -52,7 +52,7 @@ export interface Regression {
   readonly batches: readonly Batch[];
 }
 
-/** Bytes are hex, or where they are many packed and in base64. */
+/** Serializes a regression. Short byte arrays are hex; long ones are compressed and base64. */
 export function regressionText({ server, fault, times, batches }: Regression): string {
   const replacer = (_key: string, value: unknown): unknown =>
     value instanceof Uint8Array ? bytesText(value) : value;

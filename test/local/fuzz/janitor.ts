@@ -20,7 +20,7 @@ import { logIn } from './log-in.ts';
 import { SUPER_CREDENTIALS } from './servers.ts';
 import { WireClient } from './wire-client.ts';
 
-/** Readable by all, and big: a few replies with it choke a connection. */
+/** A large, world-readable znode: a few replies with its data saturate a connection. */
 export const BIG_NODE = '/big';
 const BUILT_IN: ReadonlySet<string> = new Set([
   '/',
@@ -29,7 +29,7 @@ const BUILT_IN: ReadonlySet<string> = new Set([
   '/zookeeper/quota',
   '/zookeeper/config',
 ]);
-/** Znodes that the grammar counts on. */
+/** The znodes that the grammar expects. */
 export const STAGE: readonly (readonly [path: string, text: string])[] = [
   ['/a', 'x'],
   ['/a/a', ''],
@@ -41,7 +41,7 @@ export const STAGE: readonly (readonly [path: string, text: string])[] = [
   ['/zookeeper/quota/q/zookeeper_limits', 'count=5,bytes=400=;byteHardLimit=400;countHardLimit=5'],
   ['/zookeeper/quota/q/zookeeper_stats', 'count=0,bytes=0'],
 ];
-/** Of one multi, so that no limit of any server is near. */
+/** The size of one cleanup multi, far below the limits of every server. */
 const MULTI_BYTES_MAX = 1500;
 const OPERATION_BYTES = 40;
 
@@ -74,7 +74,7 @@ export class Janitor {
     this.#fixture.run();
   }
 
-  /** Children before their parents; what cannot be removed gets its first ACL back. */
+  /** Deletes leftover znodes, children first, and resets the ACLs of the built-in ones. */
   cleanUp(ledger: Ledger): void {
     const paths = [...ledger.tree.nodes.keys()].filter(
       (path) =>

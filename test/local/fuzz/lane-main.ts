@@ -15,12 +15,12 @@ import { type ServerKind, serverKind } from './servers.ts';
 import { type Shrunk, shrinkBatches } from './shrink-batch.ts';
 
 const SAMPLES = 24;
-/** Long enough that a line covers the one before. */
+/** Progress lines are padded to this length, so that each overwrites the previous one. */
 const LINE = 80;
 const SHRINK_MS = 60_000;
-/** How far back the cause of a failure is looked for. */
+/** How many earlier batches are searched for the cause of a failure. */
 const BATCHES_TRIED = 63;
-/** Of the process, with the disks in memory and the collector behind. */
+/** The RSS limit, which allows for the in-memory disks and uncollected garbage. */
 const RSS_BYTES_MAX = 1 << 30;
 
 process.once('message', (order: LaneOrder) => void carryOut(order));

@@ -11,16 +11,16 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type CellRows, Cells } from './cells.ts';
 
-/** Heap of a lane, MiB: far above what it needs, far below what a runaway takes. */
+/** A lane's heap limit, MiB: far above normal use, far below that of a runaway allocation. */
 const HEAP_MIB_MAX = 512;
 
 export interface LaneOrder {
   readonly server: string;
   readonly seed: number;
   readonly count: number;
-  /** The last batch, by its place; -1: as many as there are inputs for. */
+  /** The index of the last batch to run; -1 runs until the input count is reached. */
   readonly until: number;
-  /** Where the child writes down what it is doing. */
+  /** The file in which the child records its current batch. */
   readonly progressFile: string;
 }
 
@@ -31,7 +31,7 @@ export interface LaneReport {
   readonly cells: Cells | null;
 }
 
-/** From the child, its only one. */
+/** The only message that the child sends. */
 export interface LaneMessage {
   readonly lines: readonly string[];
   readonly isGood: boolean;

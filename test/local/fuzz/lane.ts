@@ -13,13 +13,13 @@ import { ServerUnderTest } from './run-batch.ts';
 import type { ServerKind } from './servers.ts';
 
 const KILO = 1024;
-/** A longer turn keeps everybody waiting for something that one client sent. */
+/** The time limit for a turn; a longer one means that one client's input stalls all others. */
 const TURN_MS_MAX = 1000;
-/** How often a long turn is tried again. */
+/** How many times a slow turn is retried. */
 const SLOW_TRIES = 3;
-/** So many long turns are too many, even if none comes again. */
+/** This many slow turns are a finding, even if none can be reproduced. */
 const SLOW_MAX = 3;
-/** Batches that are tried again together. */
+/** The number of recent batches that are replayed to reproduce a slow turn. */
 const RECENT_BATCHES = 4;
 const EVENTS_SHOWN = 12;
 
@@ -27,16 +27,16 @@ export interface LaneOptions {
   readonly kind: ServerKind;
   readonly seed: number;
   readonly count: number;
-  /** The last batch, by its place; -1: as many as there are inputs for. */
+  /** The index of the last batch to run; -1 runs until the input count is reached. */
   readonly until: number;
-  /** How often memory is looked at; 0 is never. */
+  /** The number of memory samples; 0 disables sampling. */
   readonly sampleCount: number;
   readonly onBatch: (index: number, seed: number) => void;
 }
 
 export interface LaneFailure {
   readonly message: string;
-  /** Batches before it that the lane has run. */
+  /** The number of batches that the lane ran before the failing one. */
   readonly batchIndex: number;
   readonly batchSeed: number;
   /** The newest lines of the server's log. */
@@ -51,11 +51,11 @@ export interface LaneResult {
   readonly transactions: number;
   /** Transactions that record a refusal. */
   readonly refusals: number;
-  /** Answers that the healthy sessions got, each of them as it had to be. */
+  /** The number of replies to the healthy sessions, all verified. */
   readonly healthyAnswers: number;
   readonly batches: number;
   readonly longestTurnMs: number;
-  /** Of the whole process, the most that it ever had. */
+  /** The peak RSS of the whole process. */
   readonly rssBytesMax: number;
   readonly samples: readonly Sample[];
   readonly failure: LaneFailure | null;
@@ -128,7 +128,7 @@ export function failureOf(kind: ServerKind, batches: readonly Batch[]): string |
   return `A turn takes ${longestTurnMs} ms, wanted at most ${TURN_MS_MAX}`;
 }
 
-/** Null when all is well. */
+/** Runs a batch and returns the failure message, or null on success. */
 function attempt(server: ServerUnderTest, batch: Batch): string | null {
   try {
     server.run(batch);
@@ -143,8 +143,8 @@ function messageOf(error: unknown): string {
 }
 
 /**
- * Turns that take long. One that does so again on a new server is a finding; one that does not may
- * be the machine's, or follow from what the server has been through, and so may not come often.
+ * Tracks slow turns. One that recurs on a new server is a finding. One that does not may be caused
+ * by the machine or by the server's accumulated state, so only a few are tolerated.
  */
 class Slowness {
   longestTurnMs = 0;

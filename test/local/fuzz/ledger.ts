@@ -42,7 +42,7 @@ export class Ledger {
   errorCount = 0;
   readonly #w = new JuteWriter();
 
-  /** Header, body and perhaps a digest, which is not looked at. */
+  /** Applies a transaction: header, body and an optional digest, which is ignored. */
   apply(bytes: Uint8Array): void {
     const r = new JuteReader().reset(bytes, 0, bytes.length);
     const header = readTxnHeader(r);
@@ -52,7 +52,7 @@ export class Ledger {
     expectThat(!r.failed, () => `Transaction ${zxidToHex(header.zxid)} is cut off`);
   }
 
-  /** Of the tree, as hex. */
+  /** The digest of the tree, in hex. */
   digest(): string {
     let sum = 0n;
     for (const [path, node] of this.tree.nodes) {
@@ -155,7 +155,7 @@ export class Ledger {
     w.int(node.cversion);
     w.int(node.aversion);
     w.long(node.ownerHi, node.ownerLo);
-    // The length of the path is the writer's, not the digest's.
+    // Skip the path's length prefix, which is not part of the digest.
     return crc32(w.buffer, 4, w.position);
   }
 }

@@ -12,9 +12,9 @@ interface End {
   readonly output: Output;
   /** Null until the dial is answered, or when there is no other end. */
   other: End | null;
-  /** Arrives in the next turn. */
+  /** The bytes to deliver in the next turn. */
   inbox: Uint8Array[];
-  /** The machine hears in the next turn that it is closed. */
+  /** Whether the state machine is notified of the close in the next turn. */
   isEnding: boolean;
 }
 
@@ -26,11 +26,11 @@ interface Dialing {
 
 export class LinkNet {
   readonly #hosts: readonly Host[];
-  /** Of each server by id of the output. */
+  /** Each server's link ends, by output ID. */
   readonly #ends: ReadonlyMap<Host, Map<number, End>>;
   /** Ports that are open, `host:port` and their kind. */
   readonly #listening = new Map<string, LinkKind>();
-  /** Whose servers hear of it in the next turn. */
+  /** Newly opened ports, whose servers are notified in the next turn. */
   readonly #opened: { readonly peer: Host['peer']; readonly at: Listen }[] = [];
   #dialing: Dialing[] = [];
   #isolated: Host | null = null;
@@ -40,7 +40,7 @@ export class LinkNet {
     this.#ends = new Map(hosts.map((host) => [host, new Map<number, End>()]));
   }
 
-  /** Something is on its way. */
+  /** Whether anything is in flight. */
   get isBusy(): boolean {
     if (this.#dialing.length + this.#opened.length > 0) return true;
     for (const ends of this.#ends.values()) {
@@ -50,7 +50,7 @@ export class LinkNet {
     return false;
   }
 
-  /** All its links break, and none can be opened. */
+  /** Breaks all of the host's links and prevents new ones. */
   isolate(host: Host): void {
     this.#isolated = host;
     for (const end of this.#endsOf(host).values()) this.#breakUp(end);
@@ -60,7 +60,7 @@ export class LinkNet {
     this.#isolated = null;
   }
 
-  /** At the beginning of a turn: what is on its way arrives. */
+  /** Delivers everything in flight; called at the start of a turn. */
   deliver(): void {
     for (const { peer, at } of this.#opened.splice(0)) peer.onListening(at.kind, at.host, at.port);
     for (const dialing of this.#dialing.splice(0)) this.#answer(dialing);
@@ -69,7 +69,7 @@ export class LinkNet {
     }
   }
 
-  /** At the end of a turn: what the machine wants of its links. */
+  /** Processes the state machine's link requests and output; called at the end of a turn. */
   takeOver(host: Host): void {
     const { ready } = host.peer;
     for (const at of ready.listens) {
@@ -108,7 +108,7 @@ export class LinkNet {
     this.#endsOf(host).set(output.id, other);
     end.other = other;
     end.host.peer.onDialed(end.output.id);
-    // What was written while the dial was under way.
+    // Flush what was written while connecting.
     end.host.peer.ready.touch(end.output);
   }
 

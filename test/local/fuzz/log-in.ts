@@ -28,7 +28,7 @@ export function logIn(fixture: Fixture, client: WireClient, credentials: string)
   fixture.run();
 }
 
-/** Answers to the challenge of a fixture: right, of a wrong password, and of nobody. */
+/** SASL tokens for the fixture's challenge: empty, correct, wrong password and unknown user. */
 export function saslTokens(): readonly Uint8Array[] {
   const right = answer(SASL_USER, SASL_PASSWORD);
   return [new Uint8Array(0), right, answer(SASL_USER, 'wrong'), answer('nobody', SASL_PASSWORD)];

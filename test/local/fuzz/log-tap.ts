@@ -10,7 +10,7 @@ const LOG_PREFIX = 'log.';
 const FILE_HEADER_BYTES = 16;
 const LENGTH_OFFSET = 8;
 const PAYLOAD_OFFSET = 12;
-/** Behind session and cxid. */
+/** The zxid follows the session ID and the cxid. */
 const ZXID_OFFSET = 12;
 const SPAN = 0x100000000;
 
@@ -18,13 +18,13 @@ export interface LoggedTxn {
   readonly zxid: number;
   /** Header, body and digest. */
   readonly bytes: Uint8Array;
-  /** Where it stands: a file, and the offset behind it. */
+  /** The entry's location: its file and its end offset. */
   readonly file: string;
   readonly end: number;
 }
 
 export class LogTap {
-  /** In the log, and not taken by `take`. */
+  /** Logged transactions that `take` has not returned yet. */
   #waiting: LoggedTxn[] = [];
   #takenZxid = -1;
 
@@ -44,14 +44,14 @@ export class LogTap {
         this.#drop(({ file, end }) => file === request.name && end > request.bytes);
         return;
       case 'remove':
-        // Old files that are purged take nothing with them that is not final.
+        // Purging old files removes only final transactions, so those are not retracted.
         this.#drop(({ file }) => request.names.includes(file) && firstZxid(file) > this.#takenZxid);
         return;
       default:
     }
   }
 
-  /** Those up to `zxid`, which are final; what is above stays. */
+  /** Removes and returns the transactions up to `zxid`, which are final. */
   take(zxid: number): LoggedTxn[] {
     const count = this.#waiting.findIndex((txn) => txn.zxid > zxid);
     this.#takenZxid = zxid;
@@ -62,7 +62,7 @@ export class LogTap {
     this.#waiting = this.#waiting.filter((txn) => !isGone(txn));
   }
 
-  /** `bytes` stand at `position` of the file; entries begin at `start` of them. */
+  /** Parses entries from index `start` of `bytes`, which begin at file offset `position`. */
   #read(file: string, bytes: Uint8Array, start: number, position: number): void {
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     let at = start;
@@ -79,12 +79,12 @@ export class LogTap {
   }
 }
 
-/** Side files stand in the same directory. */
+/** Distinguishes log files from the side files in the same directory. */
 function isLog(file: string): boolean {
   return file.startsWith(LOG_PREFIX);
 }
 
-/** Of the transaction that a log file is named for. */
+/** The zxid in a log file's name. */
 function firstZxid(file: string): number {
   return zxidFromHex(file.slice(LOG_PREFIX.length));
 }

@@ -15,7 +15,7 @@ import { SERVER_KINDS, type ServerKind, serverKind } from './servers.ts';
 import { runSockets } from './socket-run.ts';
 
 const COUNT_DEFAULT = 1_000_000;
-/** Over real sockets, unless one server or another number is asked for. */
+/** The number of inputs sent over real sockets, unless `--server` or `--sockets` is given. */
 const SOCKET_COUNT_DEFAULT = 20_000;
 
 const { values } = parseArgs({

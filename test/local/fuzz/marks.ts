@@ -9,7 +9,7 @@ import { PASSWORD_MARK, SESSION_MARK } from './openings.ts';
 
 export interface FilledIn {
   readonly bytes: Uint8Array;
-  /** Which session it names; null when it names none by a mark. */
+  /** The session that was filled in; null if no placeholder was replaced. */
   readonly session: SessionId | null;
 }
 

@@ -14,24 +14,24 @@ export interface Sample {
 }
 
 export interface Trend {
-  /** Least memory in the third and in the last quarter of the run. */
+  /** The minimum memory use in the third and in the last quarter of the run. */
   readonly beforeBytes: number;
   readonly afterBytes: number;
   readonly inputs: number;
 }
 
-/** Parts of a run: the first half is the warming up of pools, caches and compiled code. */
+/** Fractions of a run. The first half warms up pools, caches and compiled code. */
 const BEFORE_FROM = 0.5;
 const AFTER_FROM = 0.75;
-/** Over fewer inputs nobody can tell. */
+/** The minimum number of inputs for a meaningful trend. */
 const INPUTS_MIN = 15_000;
-/** Of what rises by less nobody can say that it rises: tables double, and code is compiled. */
+/** Smaller growth is noise: tables double in size, and code is compiled. */
 export const RISE_BYTES_MAX = 3 << 20;
 
 setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;
 
-/** Heap and everything outside of it after a collection, bytes. */
+/** Heap and off-heap memory after garbage collection, in bytes. */
 export function usedBytes(diskBytes: number): number {
   collect();
   collect();
@@ -39,7 +39,7 @@ export function usedBytes(diskBytes: number): number {
   return heapUsed + external - diskBytes;
 }
 
-/** Null while there is too little to go by. */
+/** The memory trend, or null if there is too little data. */
 export function trendOf(samples: readonly Sample[]): Trend | null {
   const half = Math.floor(samples.length * BEFORE_FROM);
   const last = Math.floor(samples.length * AFTER_FROM);

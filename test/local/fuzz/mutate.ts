@@ -14,13 +14,13 @@ const LENGTHS: readonly number[] = [
 const INSERTED_MAX = 40;
 const FRAME_LENGTH_BYTES = 4;
 
-/** `other` gives the part that is put in by a splice. */
+/** Mutates `draft`; `other` supplies the bytes that a splice inserts. */
 export function mutate(draft: Draft, other: Draft, prng: Prng): Uint8Array {
   let { bytes } = draft;
   for (let count = prng.chance(1, 4) ? 3 : 1; count > 0; count--) {
     bytes = mutateOnce(bytes, draft.lengthOffsets, other.bytes, prng);
   }
-  // A frame that says its true length lets the mutation through to its decoder.
+  // With a correct frame length, the mutated body reaches its decoder.
   return prng.chance(9, 10) ? withTrueLength(bytes) : bytes;
 }
 

@@ -5,9 +5,9 @@
  */
 
 export interface Edit {
-  /** Below `packages`. */
+  /** The path relative to `packages`. */
   readonly file: string;
-  /** Stands there exactly once. */
+  /** The text to replace, which must occur exactly once in the file. */
   readonly find: string;
   readonly replace: string;
 }
@@ -17,9 +17,9 @@ export interface Mutation extends Edit {
   readonly rule: string;
   /** Further edits, for a rule that several places enforce. */
   readonly also?: readonly Edit[];
-  /** The kind of server whose fuzzing must notice. */
+  /** The kind of server on which the fuzzer must detect the mutation. */
   readonly server: string;
-  /** What it must say. */
+  /** The pattern that the finding must match. */
   readonly says: RegExp;
 }
 

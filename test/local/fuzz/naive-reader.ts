@@ -8,16 +8,16 @@ import { isKeeperOp, OpCode } from '@zabra/protocol';
 import { type Field, MULTI_READS, MULTI_WRITES, SCHEMAS } from './schema.ts';
 
 const MULTI_HEADER_BYTES = 9;
-/** Of Apache's reads, those that Keeper allows in a multiRead. */
+/** The standard read operations that Keeper also allows in a multiRead. */
 const KEEPER_READS: readonly number[] = [OpCode.exists, OpCode.getChildren2];
 
 /** `unknown`: an operation without a schema. */
 export type Verdict = 'whole' | 'broken' | 'unknown';
 
-/** Thrown inside of this file only, and often: without the cost of a stack. */
+/** Thrown often and only within this file, so it avoids the cost of a stack trace. */
 const BROKEN = { isBroken: true } as const;
 
-/** Judges the body of a request, bytes[start, end). */
+/** Validates the body of a request, bytes[start, end). */
 export function judgeBody(opcode: number, bytes: Uint8Array, start: number, end: number): Verdict {
   const schema = SCHEMAS.get(opcode);
   if (schema === undefined) return 'unknown';
@@ -30,7 +30,7 @@ export function judgeBody(opcode: number, bytes: Uint8Array, start: number, end:
   }
 }
 
-/** The offset behind the fields, -1 when that cannot be known. */
+/** The offset after the fields, or -1 if it cannot be determined. */
 function walk(view: DataView, start: number, fields: readonly Field[]): number {
   let at = start;
   for (const field of fields) {
@@ -81,7 +81,7 @@ function operations(view: DataView, start: number, allowed: readonly number[]): 
     const isEnd = view.getUint8(at + 4) !== 0;
     at += MULTI_HEADER_BYTES;
     if (isEnd) return at;
-    // What else Keeper allows there depends on whether the server speaks its extensions.
+    // Whether these are valid here depends on whether the server enables Keeper's extensions.
     if (!allowed.includes(type) && (isKeeperOp(type) || KEEPER_READS.includes(type))) return -1;
     if (!allowed.includes(type)) throw BROKEN;
     at = walk(view, at, SCHEMAS.get(type) ?? []);

@@ -30,7 +30,7 @@ export type StateName =
   | 'read-only mode'
   | 'role over, kept';
 
-/** `label`: what the client was made for, where the connection alone does not say it. */
+/** The client's `label` distinguishes states that look the same on the connection. */
 export function observe({ connection, label }: FuzzClient, isServing: boolean): StateName {
   const { state, session, queue, reader } = connection;
   if (!isServing) {
@@ -53,7 +53,7 @@ export function observe({ connection, label }: FuzzClient, isServing: boolean): 
     if (queue.peek()?.kind === 'held') return 'held';
     return label === 'behind a big multi' ? 'behind a big multi' : 'behind a write';
   }
-  // It is read on, so that its pings are heard, but nothing is taken from what comes.
+  // The server still reads the socket to notice pings, but processes none of the input.
   if (reader.paused) return 'not reading';
   if (reader.bytesHeld > 0) {
     return label === 'inside a big multi' ? 'inside a big multi' : 'inside a frame';

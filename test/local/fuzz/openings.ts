@@ -8,7 +8,7 @@ import { JuteWriter, PASSWORD_BYTES, type Prng } from '@zabra/protocol';
 import { INTS, LONGS } from './dictionary.ts';
 import type { Draft } from './grammar.ts';
 
-/** Stand for the id of the client's own session, and for its password. */
+/** Placeholders for the ID and the password of the client's own session. */
 export const SESSION_MARK = Uint8Array.of(0xa5, 0x5e, 0x55, 0x10, 0xa5, 0x5e, 0x55, 0x11);
 export const PASSWORD_MARK = new Uint8Array(PASSWORD_BYTES).map((_, index) => 0xc0 ^ (index * 7));
 
@@ -84,7 +84,7 @@ function connectRequest(prng: Prng): Draft {
   const w = new JuteWriter(64);
   w.int(0);
   w.int(prng.chance(1, 8) ? prng.pick(INTS) : 0);
-  // Mostly what this server cannot have missed.
+  // lastZxidSeen: usually 0, which cannot be ahead of the server.
   if (prng.chance(1, 4)) w.long(...prng.pick(LONGS));
   else w.long(0, 0);
   w.int(prng.chance(1, 3) ? prng.pick(INTS) : 3000);
@@ -109,7 +109,7 @@ function writeSession(w: JuteWriter, prng: Prng): void {
   }
 }
 
-/** A frame that is announced and does not come, or comes in part. */
+/** A length prefix with a missing or incomplete body. */
 function lengthAlone(prng: Prng): Draft {
   const w = new JuteWriter(64);
   w.int(prng.pick(LENGTHS));

@@ -20,7 +20,7 @@ const INPUTS_MIN = 20;
 const INPUTS_MAX = 60;
 const CUTS_MAX = 4;
 const HEALTHY_CHOICES = 1000;
-/** As many bytes as this many of the longest frames come as small requests, in one go. */
+/** The size of a flood of small requests, in multiples of the largest frame. */
 const FLOOD_FRAMES = 4;
 const WARM_UP_REQUESTS = 30;
 const PLAIN_ARRIVAL = {
@@ -32,20 +32,20 @@ const PLAIN_ARRIVAL = {
   healthy: -1,
 } as const;
 const TOKENS = saslTokens();
-/** States in which a client would open a conversation. */
+/** States in which a client would send its first message. */
 const OPENING_STATES: ReadonlySet<string> = new Set([
   'before connect',
   'connect half received',
   'not serving',
 ]);
-/** They cost an election. */
+/** States that need an election, and are therefore expensive. */
 const ROLE_STATES: ReadonlySet<string> = new Set(['role over', 'not serving', 'read-only mode']);
 const UNKNOWN = 'unknown operation';
 const UNKNOWN_OPCODES: readonly number[] = [10, 99, 108, 499, 504, 999, -12, 0x7fffffff];
 
-/** The rows of the coverage table: every operation that has a number, and the rest. */
+/** The rows of the coverage table: every opcode, and the other kinds of message. */
 export const ROWS: readonly string[] = [...ALL_OPCODES.map(opName), UNKNOWN, ...OPENING_KINDS];
-/** Requests, and among them those more often that do not end the connection. */
+/** All requests, weighted toward those that do not close the connection. */
 const REQUESTS: readonly string[] = [
   ...ALL_OPCODES.map(opName),
   UNKNOWN,
@@ -61,12 +61,12 @@ export function drawBatch(seed: number, kind: ServerKind): Batch {
   const costly = states.filter(({ name }) => ROLE_STATES.has(name));
   const visits: Visit[] = [];
   const drawer = new InputDrawer(prng.fork(), kind);
-  // One kind of server alone has read-only mode: there it must come often enough for every row.
+  // Only one kind of server has read-only mode, so visit it often enough to cover every row.
   const rare = costly.filter(({ name }) => name === 'read-only mode');
   const costlyOfFour = rare.length > 0 ? 3 : 1;
   costly.push(...rare, ...rare, ...rare);
   for (let index = 0; index < VISITS; index++) {
-    // At most one of them in a batch, the last one, and not in every batch.
+    // Only the last visit of a batch may use a costly state, and only in some batches.
     const isCostly = index === VISITS - 1 && costly.length > 0 && prng.chance(costlyOfFour, 4);
     const state = prng.pick(isCostly ? costly : cheap);
     const count = INPUTS_MIN + prng.below(INPUTS_MAX - INPUTS_MIN);
@@ -77,8 +77,8 @@ export function drawBatch(seed: number, kind: ServerKind): Batch {
 }
 
 /**
- * The biggest requests there are, one after another: after them a server's pools and buffers are as
- * big as they get, and what its memory does from then on says something.
+ * A series of the largest possible requests. They grow a server's pools and buffers to their full
+ * size, so that any later memory growth is significant.
  */
 export function warmUpBatch({ config }: ServerKind): Batch {
   const max = config.juteMaxBufferBytes ?? JUTE_MAXBUFFER_DEFAULT;
@@ -135,7 +135,7 @@ class InputDrawer {
     return this.#grammar.request(opcode ?? this.#prng.pick(UNKNOWN_OPCODES));
   }
 
-  /** About as long as a frame may be: a bit less, just as much, one byte more, twice as much. */
+  /** A request near the frame limit: just below it, at it, one byte over, or twice the limit. */
   #bulk(): { what: string; bytes: Uint8Array } {
     const prng = this.#prng;
     const max = this.#frameBytesMax;

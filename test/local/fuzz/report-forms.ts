@@ -5,12 +5,12 @@
 
 import { expectThat } from './finding.ts';
 
-/** Each of the 16,384 characters of a path may take six as an escape. */
+/** Each of the 16,384 characters of a path may expand to a six-character escape. */
 const VALUE_LENGTH_MAX = 6 * 16_384 + 100;
 /** The same for the 128 characters of a namespace, with the rest of the line. */
 const METRIC_LINE_LENGTH_MAX = 1300;
 const MESSAGE_LENGTH_MAX = 16_384 + 100;
-/** What ends a line for some reader, or controls a terminal. */
+/** Characters that some parser treats as a line break, or that control a terminal. */
 const CONTROL = /(?![\t\n])[\p{Cc}\p{Zl}\p{Zp}]/u;
 
 const SESSION = '0x[0-9a-f]+';
@@ -18,7 +18,7 @@ const CONNECTION = String.raw` /[\d.]+:\d+\[\d\]\([\w=,.-]+\)`;
 const SUMMARY = String.raw`[A-Z][\w /]+: [^\t]+|READ-ONLY .*`;
 const NUMBER = String.raw`-?\d+(?:\.\d+)?(?:e[+-]\d+)?`;
 
-/** The lines of each four-letter word that changes nothing. */
+/** The line format of each read-only four-letter word. */
 export const WORD_LINES: ReadonlyMap<string, RegExp> = new Map(
   Object.entries({
     conf: String.raw`[\w.]+=[^\t]*|membership: `,

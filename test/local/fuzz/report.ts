@@ -44,7 +44,7 @@ export function socketLines(result: SocketResult): readonly string[] {
   ];
 }
 
-/** For each message the states it met: how often, and answered, refused, closed, and silent. */
+/** For each message and state, the input counts: total, answered, refused, closed and silent. */
 export function matrixLines(cells: Cells): readonly string[] {
   const lines = ['messages by state: inputs = answered + refused + closed + without an answer'];
   for (const what of cells.rows.toSorted()) {

@@ -11,7 +11,7 @@ import type { Fixture } from './fixture.ts';
 import { expectThat } from './finding.ts';
 import * as forms from './report-forms.ts';
 
-/** What lists the watches and ephemerals of clients; both words and commands. */
+/** The four-letter words and AdminServer commands that list clients' watches and ephemerals. */
 const LISTS: readonly string[] = ['dump', 'wchc', 'wchp'];
 const WORLD = { properties: new Map(), configText: null, snapshotTime: () => 0 };
 
@@ -27,7 +27,7 @@ export class Reports {
     };
   }
 
-  /** While the fuzzed clients are connected: their watches end with their connections. */
+  /** Call while the fuzzed clients are connected: their watches end with their connections. */
   expectLists(): void {
     this.#expect(LISTS, LISTS);
   }

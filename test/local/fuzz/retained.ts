@@ -7,7 +7,7 @@ import type { ClientConnection } from '#server/peer/clients/client-connection.js
 import { expectThat } from './finding.ts';
 import { READ_BYTES_MAX } from './fuzz-client.ts';
 
-/** What an object that waits takes beside its bytes, about. */
+/** The approximate overhead of a queued object, excluding its payload. */
 const REQUEST_BYTES = 256;
 
 export function retainedBytes({ reader, queue, identities }: ClientConnection): number {
@@ -19,7 +19,7 @@ export function retainedBytes({ reader, queue, identities }: ClientConnection): 
   return bytes;
 }
 
-/** Twice `jute.maxbuffer`, and the read that was under way when the server stopped to read. */
+/** The limit is twice `jute.maxbuffer`, plus the read in progress when the server paused. */
 export function expectBounded(connection: ClientConnection, juteMaxBufferBytes: number): void {
   const bytes = retainedBytes(connection);
   const most = 2 * juteMaxBufferBytes + READ_BYTES_MAX;

@@ -18,7 +18,7 @@ import { Reports } from './reports.ts';
 import { SESSION_MS_MAX, type ServerKind, TICK_MS } from './servers.ts';
 import { type Stage, type State, stateOf } from './states.ts';
 
-/** They stay without a role from one connection to the next. */
+/** States in which the server stays without a role between connections. */
 const NEEDS_NO_ROLE: ReadonlySet<string> = new Set(['not serving', 'read-only mode']);
 
 type Bytes = Uint8Array<ArrayBuffer>;
@@ -32,7 +32,7 @@ export class ServerUnderTest {
   readonly connections: FuzzedConnections;
   readonly reports: Reports;
   mutatedCount = 0;
-  /** Of all turns of the last batch; processor time where the clock says more than that. */
+  /** The longest turn of the last batch, capped at the CPU time used. */
   longestTurnMs = 0;
   readonly #janitor: Janitor;
 
@@ -55,7 +55,7 @@ export class ServerUnderTest {
     this.#measured(() => this.#finish());
   }
 
-  /** A process that is suspended in a turn, or has to wait, does not work for so long. */
+  /** Caps the turn time at the CPU time, to exclude time spent suspended or waiting. */
   #measured(run: () => void): void {
     const began = process.cpuUsage();
     this.fixture.longestTurnMs = 0;
@@ -94,7 +94,7 @@ export class ServerUnderTest {
     this.healthy.expectRest();
   }
 
-  /** `left`: inputs that the state has room for, where it passes. */
+  /** Whether to re-enter the state. `left` is how many more inputs a transient state accepts. */
   #mustEnter(client: FuzzClient, state: State, left: number, input: Input): boolean {
     if (client.isOver || (state.burst > 0 && left <= 0)) return true;
     return input.isFresh && observe(client, this.fixture.hasRole) !== state.name;
@@ -113,7 +113,7 @@ export class ServerUnderTest {
     return state.enter(stage);
   }
 
-  /** Returns the bytes that are to come together with the next input. */
+  /** Returns the bytes that are held back for the next input. */
   #send(client: FuzzClient, input: Input, carried: Bytes, isBurst: boolean): Bytes {
     const { fixture } = this;
     const message = this.connections.message(input.what);
@@ -136,7 +136,7 @@ export class ServerUnderTest {
     return whole.slice(end);
   }
 
-  /** As clients do; they have nobody to ping while there is no role. */
+  /** Pings as real clients do, unless the server has no role. */
   #keepAlive(): void {
     if (!this.fixture.hasRole) return;
     this.healthy.keepAlive();

@@ -72,14 +72,14 @@ function schemaOf(name: OpName): readonly Field[] {
   return recordFields(request).map(fieldOf);
 }
 
-/** Of every operation that has a number, those included that no client may send. */
+/** The schema of every opcode, including those that no client may send. */
 export const SCHEMAS: ReadonlyMap<number, readonly Field[]> = new Map(
   OPERATIONS.map(({ name, opcode }) => [opcode, schemaOf(name)]),
 );
 
 export const ALL_OPCODES: readonly number[] = [...SCHEMAS.keys()];
 
-/** What may stand in a multi and in a multiRead, as the reference has it. */
+/** The operations that the reference allows in a multi and in a multiRead. */
 export const MULTI_WRITES: readonly number[] = [
   OpCode.create,
   OpCode.create2,
@@ -91,7 +91,7 @@ export const MULTI_WRITES: readonly number[] = [
 ];
 export const MULTI_READS: readonly number[] = [OpCode.getData, OpCode.getChildren];
 
-/** They have numbers, and are no requests of clients. */
+/** Opcodes that are not client requests. */
 const NOT_OF_CLIENTS: ReadonlySet<number> = new Set([
   OpCode.notification,
   OpCode.error,

@@ -15,20 +15,20 @@ export type Place = 'alone' | 'follower' | 'leader';
 export interface ServerKind {
   readonly name: string;
   readonly place: Place;
-  /** Of 100 inputs. */
+  /** The percentage of all inputs. */
   readonly share: number;
-  /** Of a znode that is as big as it may be there. */
+  /** The size of the largest znode on this server. */
   readonly bigBytes: number;
   readonly config: Partial<PeerConfig>;
 }
 
-/** Only the janitor has it. */
+/** Used only by the janitor. */
 export const SUPER_CREDENTIALS = 'super:of the janitor alone';
-/** Only the healthy sessions have it. */
+/** Used only by the healthy sessions. */
 export const HEALTHY_CREDENTIALS = 'healthy:of the healthy sessions alone';
 export const SASL_USER = 'bob';
 export const SASL_PASSWORD = 'secret';
-/** Who cleans up logs in by SASL where that is required. */
+/** The janitor's user name on servers that require SASL. */
 export const SASL_JANITOR = 'janitor';
 export const SASL_JANITOR_PASSWORD = 'of the janitor alone';
 
@@ -36,7 +36,7 @@ export const TICK_MS = 1000;
 export const SESSION_MS_MIN = 2000;
 export const SESSION_MS_MAX = 4000;
 export const BIG_BYTES = 600 * 1024;
-/** Small, so that inputs reach it and go beyond. */
+/** Small, so that inputs reach and exceed the limit. */
 const SMALL_BUFFER_BYTES = 8192;
 const SMALL_BYTES = 4096;
 const THROTTLED_BYTES = 1000;
@@ -54,7 +54,7 @@ const COMMON: Partial<PeerConfig> = {
   maxSessionTimeoutMs: SESSION_MS_MAX,
   maxClientCnxns: 0,
   superDigest: digestIdentity(SUPER_CREDENTIALS, 'sha1', HASHES),
-  // So that logs and snapshots in memory come and go, too.
+  // Ensure that the in-memory logs and snapshots are also rolled and purged.
   snapCount: 10_000,
   snapSizeLimitBytes: 8 << 20,
   autopurgeIntervalMs: 5000,
@@ -160,7 +160,7 @@ export const SERVER_KINDS: readonly ServerKind[] = [
     place: 'follower',
     share: 4,
     bigBytes: SMALL_BYTES,
-    // Whoever comes then gets a session of this server alone, or none.
+    // In read-only mode, a new client gets a local session or none.
     config: { ...SMALL, localSessionsEnabled: true, readOnlyAfterMs: 300 },
   },
   { name: 'follower', place: 'follower', share: 8, bigBytes: SMALL_BYTES, config: SMALL },

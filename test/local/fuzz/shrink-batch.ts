@@ -18,8 +18,8 @@ export interface Shrunk {
 }
 
 /**
- * `batches` are those of a lane up to the one that failed; null when a new server does not fail
- * them. Ends after about `ms` with the best so far.
+ * Shrinks a lane's `batches`, which end with the failing one. Returns the best result after about
+ * `ms`, or null if the failure cannot be reproduced on a new server.
  */
 export async function shrinkBatches(
   kind: ServerKind,
@@ -46,7 +46,7 @@ export async function shrinkBatches(
   return best;
 }
 
-/** Mostly the last one fails alone; else as few before it as are needed. */
+/** Finds a short suffix of the batches that still fails; usually the last batch is enough. */
 async function fewOf(
   batches: readonly Batch[],
   fails: (batches: readonly Batch[]) => Promise<boolean>,
@@ -113,7 +113,7 @@ async function simplify(
   }
 }
 
-/** Failures with the same text but for their numbers are the same. */
+/** Two failures count as the same if their messages differ only in numbers. */
 function kindOf(message: string): string {
   return (message.split('\n')[0] ?? '').replace(/\d+/g, 'N');
 }

@@ -33,13 +33,13 @@ export class SocketClient {
   /** Null where the server expects TLS and gets something else. */
   readonly conversation: Conversation | null;
   isOver: boolean;
-  /** That was written; -1 before. */
+  /** The first byte written, or -1 if there is none yet. */
   firstByte = -1;
   /** The first finding of its conversation. */
   failure: unknown = null;
   readonly #socket: Socket;
   #isOurs = false;
-  /** Replies may have tens of megabytes: what is gathered must not be copied again and again. */
+  /** Replies may be tens of megabytes, so buffered data must not be copied repeatedly. */
   readonly #frames: FrameReader;
 
   private constructor(socket: Socket, transport: Transport, frameBytesMax: number) {

@@ -16,13 +16,13 @@ import { serverKind } from './servers.ts';
 import { SocketServer } from './socket-server.ts';
 import { SOCKET_STATES, SocketVisitor } from './socket-visitor.ts';
 
-/** Connections at a time. */
+/** The number of concurrent connections. */
 const VISITORS = 6;
 const SAMPLES = 20;
-/** Samples after so many of all count: before that the process warms up. */
+/** The fraction of the samples that is discarded as warm-up. */
 const WARM_UP = 0.5;
 const MIB = 1024 * 1024;
-/** A heap that grows and is collected rises and falls by as much. */
+/** The heap fluctuates by this much between garbage collections. */
 const RSS_RISE_MAX = 48 * MIB;
 const RSS_MAX = 512 * MIB;
 const HEALTHY_MS_MAX = 5000;
@@ -31,13 +31,13 @@ export interface SocketResult {
   readonly cells: Cells;
   readonly inputs: number;
   readonly connections: number;
-  /** That the healthy pair made, saw and read. */
+  /** The number of changes that the healthy pair made, saw and read. */
   readonly changes: number;
   readonly slowestMs: number;
   readonly rssBytes: readonly number[];
 }
 
-/** Throws what was found. */
+/** Runs the fuzzer over sockets, and throws any finding. */
 export async function runSockets(seed: number, count: number): Promise<SocketResult> {
   const server = await SocketServer.start();
   let isGood = false;
@@ -89,7 +89,7 @@ function* visitsOf(seed: number): Generator<Visit> {
 
 function expectWithinLimits({ rssBytes, slowestMs, changes }: SocketResult): void {
   const counted = rssBytes.slice(Math.floor(rssBytes.length * WARM_UP));
-  // Single samples say little, as a heap grows until it is collected: the least of some do.
+  // Compare minima of several samples, because the heap grows between collections.
   const few = Math.ceil(counted.length / 4);
   const rise = Math.min(...counted.slice(-few)) - Math.min(...counted.slice(0, few));
   const most = Math.max(...rssBytes);

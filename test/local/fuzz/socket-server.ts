@@ -16,7 +16,7 @@ import { waitFor } from '../../integration/process/wait-for.ts';
 import { expectThat } from './finding.ts';
 import type { SocketTarget } from './socket-client.ts';
 
-/** Of a server that was asked to end by SIGTERM, and did. */
+/** The exit code after a clean shutdown on SIGTERM. */
 const EXIT_TERMINATED = 143;
 const NOBODY_MS_MAX = 10_000;
 const KILO = 1024;
@@ -75,7 +75,7 @@ export class SocketServer {
     return Number(text.trim()) * KILO;
   }
 
-  /** No connection but the one that asks, and nothing unanswered; then it ends as it should. */
+  /** Waits until no client or request remains, then checks that the server exits cleanly. */
   async stop(): Promise<void> {
     await waitFor('a server without clients', NOBODY_MS_MAX, async () => {
       const text = await askWord(this.target.plainPort, 'mntr');
@@ -86,7 +86,7 @@ export class SocketServer {
     expectThat(code === EXIT_TERMINATED, () => `The server ends with exit code ${code}`);
   }
 
-  /** Whatever has become of it; with `failed` its log is shown. */
+  /** Cleans up the server in any state; with `failed`, prints its log. */
   async dispose(failed: boolean): Promise<void> {
     await this.#ensemble.end(failed);
     rmSync(this.#directory, { recursive: true });

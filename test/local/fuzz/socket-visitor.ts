@@ -23,12 +23,12 @@ const ANSWER_MS_MAX = 20_000;
 const POLL_MS = 2;
 const BIG_MULTI_OPS = 120;
 const UNKNOWN_OPCODE = 999;
-/** A port that takes both believes that this begins TLS, and waits for the rest. */
+/** A port that accepts both plain and TLS treats this as a TLS handshake and waits for the rest. */
 const TLS_FIRST_BYTE = 0x16;
 
 type Words = (variation: number) => Uint8Array;
 
-/** What is said on a connection that has a session, to bring it into the state. */
+/** The bytes that put a connection with a session into each state. */
 const WORDS: ReadonlyMap<string, Words> = new Map<string, Words>([
   ['open', () => new Uint8Array(0)],
   ['open, read-only wanted', () => new Uint8Array(0)],
@@ -48,7 +48,7 @@ const SESSIONLESS: readonly string[] = [
   'session being created',
 ];
 
-/** States that a client brings about by itself. */
+/** States that a client can reach by itself. */
 export const SOCKET_STATES: ReadonlySet<string> = new Set([...SESSIONLESS, ...WORDS.keys()]);
 
 export class SocketVisitor {
@@ -131,7 +131,7 @@ export class SocketVisitor {
     if (client.conversation?.owes === 'the end') await this.#settle(client);
   }
 
-  /** Until the server owes nothing. */
+  /** Waits until the server has sent every required response. */
   async #settle(client: SocketClient): Promise<void> {
     const { conversation } = client;
     if (conversation !== null && client.firstByte !== TLS_FIRST_BYTE) {
@@ -150,7 +150,7 @@ export class SocketVisitor {
   }
 }
 
-/** At least one byte, and not all of them. */
+/** A prefix of the frame: at least one byte, but not all. */
 function partOf(frame: Uint8Array, variation: number): Uint8Array {
   return frame.subarray(0, 1 + (variation % (frame.length - 1)));
 }

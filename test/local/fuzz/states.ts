@@ -21,31 +21,31 @@ import { saslRequest, saslTokens } from './log-in.ts';
 import type { StateName } from './observe.ts';
 import { BIG_BYTES, type ServerKind } from './servers.ts';
 
-/** What entering a state needs of the run. */
+/** The context needed to enter a state. */
 export interface Stage {
   readonly fixture: Fixture;
-  /** Any number: where a message is cut, which of several ways is taken. */
+  /** An arbitrary number that selects a variant, such as where a message is cut. */
   readonly variation: number;
-  /** A connection that is judged; a turn is open then. */
+  /** Opens a connection whose replies are validated, and leaves a turn open. */
   connect(label: string): FuzzClient;
-  /** Everybody else on the server expects that its role ends. */
+  /** Prepares the other clients for the server to lose its role. */
   beforeRoleEnds(): void;
 }
 
 export interface State {
   readonly name: StateName;
-  /** Inputs that come in one turn, since the state ends with it; 0: it lasts. */
+  /** For a state that ends with the turn, the inputs to send in it; 0 if the state persists. */
   readonly burst: number;
-  /** How often it is visited, beside others. */
+  /** The relative frequency of visits to this state. */
   readonly weight: number;
   readonly isOf: (kind: ServerKind) => boolean;
   enter(stage: Stage): FuzzClient;
 }
 
 const BURST = 8;
-/** Whatever comes here is read later, in one go, and up to what ends the connection. */
+/** For states that buffer input and later process it at once, until the connection closes. */
 const KEPT_BURST = 3;
-/** A role costs an election: as many inputs as there are come with its end. */
+/** Losing a role costs an election, so all of a visit's inputs are sent in that turn. */
 const ROLE_BURST = 1000;
 const BIG_MULTI_OPS = 120;
 const OUTSTANDING = 16;
@@ -57,9 +57,9 @@ const RIGHT_TOKEN = TOKENS[1] as Uint8Array;
 const WRONG_TOKEN = TOKENS[2] as Uint8Array;
 
 const RARE: ReadonlySet<StateName> = new Set([
-  // Megabytes go back and forth for a few inputs.
+  // Transfers megabytes for only a few inputs.
   'not reading',
-  // Nobody listens any more.
+  // The server ignores input in these states.
   'after auth failure',
   'closing',
   'after close',
@@ -68,7 +68,7 @@ const RARE: ReadonlySet<StateName> = new Set([
 
 const isAny = (): boolean => true;
 const isThrottled = ({ name }: ServerKind): boolean => name === 'throttled';
-/** Sessions of one server alone are there at once. */
+/** Whether creating a session needs the quorum; local sessions are created immediately. */
 const areAgreed = ({ config }: ServerKind): boolean => config.localSessionsEnabled !== true;
 const isFollower = ({ place }: ServerKind): boolean => place === 'follower';
 const isReadOnly = ({ config }: ServerKind): boolean => config.readOnlyAfterMs !== undefined;
@@ -77,7 +77,7 @@ const hasSasl = ({ config }: ServerKind): boolean =>
   (config.authentication?.saslUsers ?? null) !== null;
 const needsSasl = ({ config }: ServerKind): boolean =>
   config.authentication?.requiredSchemes.includes('sasl') === true;
-/** A few replies with the big znode are more than a connection may have on its way. */
+/** Whether a few replies with the big znode exceed a connection's output limit. */
 const isRoomy = ({ bigBytes }: ServerKind): boolean => bigBytes >= BIG_BYTES;
 
 export const STATES: readonly State[] = [
@@ -214,7 +214,7 @@ function weightOf(name: StateName): number {
   return RARE.has(name) ? 1 : 3;
 }
 
-/** With a session of its own, and logged in where that is needed; at rest. */
+/** An idle connection with a new session, authenticated if the server requires it. */
 function opened(stage: Stage, label: string): FuzzClient {
   const { fixture } = stage;
   const client = stage.connect(label);
@@ -231,7 +231,7 @@ function authenticate(fixture: Fixture, client: FuzzClient): void {
   fixture.run();
 }
 
-/** Open, and these bytes are said in the turn that is open now. */
+/** An open connection that has sent `bytes` in the current turn. */
 function saying(stage: Stage, label: string, bytes: Uint8Array): FuzzClient {
   const client = opened(stage, label);
   stage.fixture.openTurn();
@@ -239,7 +239,7 @@ function saying(stage: Stage, label: string, bytes: Uint8Array): FuzzClient {
   return client;
 }
 
-/** Open, and what it says becomes no transaction before the state is left. */
+/** An open connection that has sent `bytes`; nothing commits until the state is left. */
 function waiting(stage: Stage, label: string, bytes: Uint8Array): FuzzClient {
   const client = opened(stage, label);
   stage.fixture.isLogStuck = true;
@@ -249,7 +249,7 @@ function waiting(stage: Stage, label: string, bytes: Uint8Array): FuzzClient {
   return client;
 }
 
-/** A session whose connection is lost asks on another one; a turn is open then. */
+/** Resumes a disconnected session on a new connection, and leaves a turn open. */
 function renewing(stage: Stage, label: string): FuzzClient {
   const before = opened(stage, '');
   const session = before.conversation?.session as SessionId;
@@ -260,7 +260,7 @@ function renewing(stage: Stage, label: string): FuzzClient {
   return client;
 }
 
-/** The server has said its last word, and closes when this turn ends. */
+/** A connection with its final response written, which the server closes when this turn ends. */
 function goodbye(stage: Stage): FuzzClient {
   const { fixture, variation } = stage;
   if (variation % 3 === 0) {
@@ -282,7 +282,7 @@ function goodbye(stage: Stage): FuzzClient {
   throw new Finding('A closeSession is not answered');
 }
 
-/** With a write on its way and half a frame said, the server loses its role in this turn. */
+/** The server loses its role in this turn, with a write in flight and half a frame received. */
 function endRole(stage: Stage): FuzzClient {
   const { fixture, variation } = stage;
   if (!fixture.hasRole) fixture.regainRole();

@@ -30,7 +30,7 @@ const FIXED_XIDS: ReadonlyMap<number, number> = new Map([
 ]);
 const TIMEOUT_MS = 4000;
 
-/** The reader stands behind the header. */
+/** The reader is positioned after the reply header. */
 export type OnReply = (err: number, r: JuteReader, zxid: number) => void;
 
 interface Asked {
@@ -66,7 +66,7 @@ export class WireClient {
     return this.#isConnected;
   }
 
-  /** Connects with its session, or for one; the fixture runs meanwhile. */
+  /** Resumes the session or opens a new one, and runs the fixture meanwhile. */
   connect(): void {
     const isNew = this.#hi === 0 && this.#lo === 0;
     this.#isConnected = false;
@@ -96,14 +96,14 @@ export class WireClient {
     expectThat(this.#isConnected, () => `${this.name} gets no session`);
   }
 
-  /** The server may end the connection now: its role does. */
+  /** Allows the server to close the connection, because it is about to lose its role. */
   letGo(): void {
     this.#mayEnd = true;
   }
 
   /** Sends a request; without a callback it must be answered with OK. */
   ask(opcode: number, write: (w: JuteWriter) => void, onReply?: OnReply): void {
-    // First of all: with a new turn it may be time for a ping.
+    // Open the turn first, because doing so may send a ping.
     this.#fixture.openTurn();
     const xid = FIXED_XIDS.get(opcode) ?? ++this.#xid;
     const w = new JuteWriter(64);

@@ -1,4 +1,4 @@
-/** The scripts of the chart's jobs refuse what would lose data or split the ensemble. */
+/** Checks that the chart's job scripts refuse anything that loses data or splits the ensemble. */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

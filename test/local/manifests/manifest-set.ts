@@ -19,7 +19,7 @@ type Pods = NonNullable<NonNullable<IStatefulSet['spec']>['template']['spec']>;
 export class ManifestSet {
   readonly objects: readonly KubernetesObject[];
 
-  /** Throws for what a parser of YAML only warns of, too: a key that is there twice. */
+  /** Also throws on YAML parser warnings, such as a duplicate key. */
   constructor(file: string) {
     const documents = parseAllDocuments(readFileSync(file, 'utf8'));
     if (!Array.isArray(documents)) throw new Error(`Cannot use "${file}": it is empty`);

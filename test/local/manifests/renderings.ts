@@ -10,17 +10,17 @@ import { join } from 'node:path';
 import { ROOT } from '../../integration/process/server-process.ts';
 
 export interface Rendering {
-  /** Of the golden file, without its ending. */
+  /** The name of the golden file, without its extension. */
   readonly name: string;
   readonly program: 'kustomize' | 'helm';
   readonly args: readonly string[];
-  /** Below the root: everything that the result depends on. */
+  /** The path, relative to the root, of everything that the result depends on. */
   readonly sources: string;
 }
 
 const PRODUCTION = 'deploy/kubernetes/production';
 const CHART = 'deploy/helm/zookeeper';
-/** Of the cluster that the chart is rendered for. */
+/** The Kubernetes version that the chart is rendered for. */
 const KUBE_VERSION = '1.30.0';
 export const GOLDEN = join(ROOT, 'test/golden/manifests');
 export const TUTORIAL = join(ROOT, 'deploy/kubernetes/tutorial/zookeeper.yaml');

@@ -17,7 +17,7 @@ const MODELS: Readonly<Record<string, string>> = {
   'apps/v1': 'kubernetes-models/apps/v1',
   'batch/v1': 'kubernetes-models/batch/v1',
   'policy/v1': 'kubernetes-models/policy/v1',
-  // The same fields; the old version itself is not in the models any more.
+  // The models no longer include v1beta1, but v1 has the same fields.
   'policy/v1beta1': 'kubernetes-models/policy/v1',
   'networking.k8s.io/v1': 'kubernetes-models/networking.k8s.io/v1',
   'cert-manager.io/v1': '@kubernetes-models/cert-manager/cert-manager.io/v1',
@@ -47,9 +47,9 @@ function constant(object: KubernetesObject, index: number): string {
   );
 }
 
-/** What the compiler says of these objects; empty when all is well. */
+/** The compiler's errors for these objects; empty if they are valid. */
 function evaluate(objects: readonly KubernetesObject[]): string {
-  // Below the root, from where the models are found.
+  // Use a directory inside the checkout, so that imports of the models resolve.
   const base = join(ROOT, 'test/dist/local/manifests');
   mkdirSync(base, { recursive: true });
   const directory = mkdtempSync(join(base, 'typed-'));

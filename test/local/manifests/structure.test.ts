@@ -111,7 +111,7 @@ function checkPorts(manifests: ManifestSet): void {
     const named = (spec?.ingress ?? []).flatMap(({ ports = [] }) => ports.map(({ port }) => port));
     const [set] = manifests.statefulSets;
     assert.ok(set !== undefined);
-    // Every port that a server has is open to somebody, and no other one.
+    // The ingress rules must list exactly the server's ports.
     for (const { name, containerPort } of serverOf(set).ports ?? []) {
       assert.ok(
         named.some((port) => port === name || port === containerPort),
@@ -119,7 +119,7 @@ function checkPorts(manifests: ManifestSet): void {
       );
     }
     assert.equal(named.length, serverOf(set).ports?.length);
-    // Names are asked for at the port of the service, and of OpenShift's pods behind it.
+    // DNS needs the service's port (53) and that of OpenShift's DNS pods (5353).
     const asked = (spec?.egress ?? [])
       .filter(({ to }) => to === undefined)
       .flatMap((rule) => {
@@ -176,7 +176,7 @@ function checkRestricted(manifests: ManifestSet): void {
   }
 }
 
-/** What runs beside the servers is the same image, and keeps to the same. */
+/** Jobs must use the same image and security settings as the servers. */
 function checkJobs(manifests: ManifestSet): void {
   const [set] = manifests.statefulSets;
   assert.ok(set !== undefined);

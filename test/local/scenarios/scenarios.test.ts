@@ -10,7 +10,7 @@ import { describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { runScenario } from '#server/sim/scenario.test-kit.js';
 
-/** The scripts stand beside the source of this file. */
+/** The scripts are next to the source of this file. */
 const FOLDER = path.resolve(
   path.dirname(fileURLToPath(import.meta.url)),
   '../../../local/scenarios',

@@ -7,7 +7,7 @@
 import { lineAt, type Source } from './sources.ts';
 
 const SPOKEN = /\bsend(?:Range)?\(\s*PacketType\.ACK(?:EPOCH)?\b/g;
-/** Where they may be spoken: a method `#sendAck...`, or the function that a field `#ack` holds. */
+/** Acknowledgements may be sent only by a `#sendAck...` method or the function in `#ack`. */
 const SPEAKER = /^#sendAck/;
 const FIELD = /this\.#ack = [^;]*$/;
 const ENTERED = /this\.#sendAck\w*\((?!-1\))|this\.#ack\b(?! =)/g;
@@ -15,7 +15,7 @@ const COMPLETION = /^(?:onStored|onSynced)$/;
 /** A member of a class, as the formatter writes it. */
 const MEMBER = /^ {2}(?:(?:static|async|get|set) )?(#?\w+)\(/gm;
 
-/** `path:line` of each acknowledgement, and whether it stands where it may. */
+/** `path:line` of each acknowledgement, and whether it is allowed there. */
 export function acknowledgements(source: Source): { place: string; lawful: boolean }[] {
   const { path, text } = source;
   const spoken = [...text.matchAll(SPOKEN)].map(({ index }) => {

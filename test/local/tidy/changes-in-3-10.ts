@@ -132,7 +132,7 @@ export const CHANGES_IN_3_10: readonly Change[] = [
   },
 ];
 
-/** As docs/compatibility.md has them. */
+/** The table rows for docs/compatibility.md. */
 export function changeRows(): string {
   const rows = CHANGES_IN_3_10.map(({ before, since, ours }) => {
     return `| ${before} | ${since} | ${ours} |`;

@@ -6,7 +6,7 @@
 
 import type { Source } from './sources.ts';
 
-/** In the order of their numbers, from 1; what the server does, not what is often done. */
+/** Numbered from 1. Each entry states the correct behavior, not the common mistake. */
 export const CLIENT_TRAPS: readonly string[] = [
   // Handshake and session.
   'the response has the readOnly byte only if the request had it',
@@ -86,7 +86,7 @@ export function trapOf({ name }: NamedTest): number {
   return Number(TRAP.exec(name)?.[1] ?? 0);
 }
 
-/** As docs/protocol.md has them: number, rule, and where it is tested. */
+/** The table rows for docs/protocol.md: number, rule, and where it is tested. */
 export function trapRows(tests: readonly NamedTest[]): string {
   const rows = CLIENT_TRAPS.map((rule, index) => {
     const paths = new Set(

@@ -5,7 +5,7 @@ import { it } from 'node:test';
 import { METRICS } from '#server/peer/view/metrics.js';
 import { expressionsOf } from './dashboard-expressions.ts';
 
-/** Of prom-client, and of Prometheus itself. */
+/** Metrics that come from prom-client or from Prometheus itself. */
 const OTHERS = /^(process|nodejs)_\w+$|^up$/;
 const FUNCTIONS = new Set([
   'sum',

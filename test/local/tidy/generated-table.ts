@@ -13,7 +13,7 @@ import { fileURLToPath } from 'node:url';
 export const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
 
 /**
- * The document has that table; with ZABRA_REWRITE=1 it is made to. `path` is seen from the root.
+ * Asserts that the document has this table; ZABRA_REWRITE=1 updates it. `path` is root-relative.
  */
 export function expectTable(path: string, name: string, table: string): void {
   const file = ROOT + path;

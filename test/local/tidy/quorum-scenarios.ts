@@ -9,7 +9,7 @@ import type { NamedTest } from './client-traps.ts';
 interface Scenario {
   readonly tickets: readonly number[];
   readonly rule: string;
-  /** Why it cannot be staged with members of Apache's; null where it is. */
+  /** Why the scenario cannot be reproduced with Apache members; null if it can. */
   readonly notStaged: string | null;
 }
 
@@ -96,7 +96,7 @@ const SIMULATED = 'packages/server/src/sim/';
 const STAGED = 'test/integration/interop/';
 const NAMED = /^S\d+(?:, S\d+)*: /;
 
-/** Tests of that scenario in one of the two places. */
+/** The scenario's tests in `folder`. */
 function testsOf(index: number, folder: string, tests: readonly NamedTest[]): readonly NamedTest[] {
   return tests.filter(({ path, name }) => {
     const head = NAMED.exec(name)?.[0] ?? '';
@@ -104,7 +104,7 @@ function testsOf(index: number, folder: string, tests: readonly NamedTest[]): re
   });
 }
 
-/** What is missing or one too many, as sentences. */
+/** Describes each missing or superfluous entry in a sentence. */
 export function scenarioFaults(tests: readonly NamedTest[]): string[] {
   return QUORUM_SCENARIOS.flatMap(({ notStaged }, index) => {
     const faults: string[] = [];
@@ -117,12 +117,12 @@ export function scenarioFaults(tests: readonly NamedTest[]): string[] {
   });
 }
 
-/** As docs/zab.md has them. */
+/** The table rows for docs/zab.md. */
 export function scenarioRows(tests: readonly NamedTest[]): string {
   const links = (index: number, folder: string): string => {
     const found = testsOf(index, folder, tests);
     const named = found.map(
-      // The end of a name that differs from row to row of its table is left out.
+      // Omit the interpolated suffix of a table-driven test's name.
       ({ path, name }) =>
         `[${name.replace(/^.*?: /, '').replace(/,? ?:? ?\$\{.*/, '')}](../${path})`,
     );

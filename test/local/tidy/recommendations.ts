@@ -119,7 +119,7 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
   },
 ];
 
-/** As docs/compatibility.md has them. */
+/** The table rows for docs/compatibility.md. */
 export function recommendationRows(): string {
   const rows = RECOMMENDATIONS.map(({ section, theirs, ours }) => {
     return `| ${section} | ${theirs} | ${ours} |`;

@@ -13,7 +13,7 @@ export interface Source {
 
 const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
 
-/** Folders that tools fill, and recorded output, whose words are not ours. */
+/** Folders with generated files or recorded output, which are not checked. */
 const FOREIGN =
   /^(?:\.git|data|coverage|\.cache|test\/golden)$|(?:^|\/)(?:node_modules|dist|older)$/;
 const WRITTEN_BY_TOOLS = new Set(['package-lock.json']);

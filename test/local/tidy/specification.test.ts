@@ -15,7 +15,7 @@ const CITATION = new RegExp(
   'g',
 );
 
-/** Numbers that stand before headings. */
+/** The section numbers in the page's headings. */
 function chaptersOf(page: string): ReadonlySet<string> {
   const text = readFileSync(`${ROOT}docs/spec/${page}.md`, 'utf8');
   return new Set([...text.matchAll(/^#+ ([\d.]*\d)\.? /gm)].map(([, number = '']) => number));

@@ -25,14 +25,14 @@ import { exists, isTest, isTypeScript, matches, readSources, type Source } from 
 import { bannedWords } from './words.ts';
 
 const COLUMNS_MAX = 100;
-/** What programs import. */
+/** The packages' public entry points. */
 const ENTRY_POINTS = [
   'packages/protocol/src/index.ts',
   'packages/client/src/index.ts',
   'packages/client/src/session/index.ts',
   'packages/server/src/testing/index.ts',
 ];
-/** Characters that a head paragraph has at least: less says nothing. */
+/** The minimum length of a useful file header comment. */
 const HEAD_CHARACTERS_MIN = 30;
 
 const sources = readSources();
@@ -129,7 +129,7 @@ test('every source is reachable from an entry point, or is used only by tests', 
   const visit = (path: string, fromTest: boolean): void => {
     const source = byPath.get(path);
     if (source === undefined || reached.has(path)) return;
-    // A test keeps alive only what exists for tests.
+    // An import from a test does not count as a use of production code.
     if (fromTest && !isTest(path)) return;
     reached.add(path);
     for (const specifier of importsOf(source)) {
@@ -148,7 +148,7 @@ rule('no test is left out, and every file of tests has one', moduleSources, (sou
 });
 
 rule('hosts are compared by protocol/base/host alone', moduleSources, (source) => {
-  // The simulation has hosts of its own, and those of connections come from `javaHost`.
+  // The simulation has its own host names, and those of connections come from `javaHost`.
   if (isTest(source.path) || /\/base\/host\.ts$|\/src\/sim\//.test(source.path)) return [];
   const isAsText =
     /\b(?!remoteHost)(?:\w*H|h)ost [!=]== (?!''|null|undef)|[!=]== (?:[\w.]+\.)?host\b(?!\.)/g;
@@ -162,12 +162,12 @@ rule('no loop runs over the keys of an object in an order of its own', moduleSou
 test('acknowledgements are sent only after the disk write has completed', () => {
   const zab = moduleSources.filter(({ path }) => moduleOf(path) === 'server/zab' && !isTest(path));
   const found = zab.flatMap(acknowledgements);
-  // ACKEPOCH, the ACK of NEWLEADER and that of a proposal: each is spoken, and each is entered.
+  // ACKEPOCH, the ACK of NEWLEADER and the ACK of a proposal each have a sender and a caller.
   assert.ok(found.length >= 6, `Found ${found.length} places only: does the rule still see them?`);
   expectNone(found.filter(({ lawful }) => !lawful).map(({ place }) => place));
 });
 
-/** As GitHub names headings: letters, digits and hyphens; a second one of a name gets -1. */
+/** GitHub's heading anchors: letters, digits and hyphens, with the suffix -1 for a duplicate. */
 function anchorsOf(text: string): ReadonlySet<string> {
   const found = new Set<string>();
   for (const [, heading = ''] of text

@@ -7,7 +7,7 @@
 import { createHash } from 'node:crypto';
 import { lineAt, matches, type Source } from './sources.ts';
 
-/** One letter of each stands in brackets: so the patterns do not match themselves. */
+/** One letter of each word is in brackets, so that the patterns do not match themselves. */
 const UNFINISHED = /\b(?:TO[D]O|FIX[M]E|XX[X]|HAC[K])\b/g;
 const MACHINE_PATH = /(?<![\w.])\/(?:home|root|Users|work)\/[\w.-]+/g;
 const TALK = /\b(?:co-author[e]d-by|generat[e]d (?:by|with) an?|language mod[e]l|as an A[I])\b/gi;
@@ -27,7 +27,7 @@ const NAMES = new Set([
   'de2187af3fb0',
 ]);
 
-/** Words seen so far, and whether they are among the names: few words are new in a file. */
+/** Caches whether a word is a banned name, since most words recur across files. */
 const evaluated = new Map<string, boolean>();
 
 function isName(word: string): boolean {

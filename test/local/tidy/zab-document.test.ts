@@ -8,7 +8,7 @@ import { ROOT } from '../../integration/process/server-process.ts';
 
 const HEADING = '## Bugs of others, and the tests that keep them out';
 const NAMED = /`([\w/-]+\.test(?:-kit)?\.ts)` \*([^*]+)\*/g;
-/** Those that model checking found, and those that came since: each has a row or a share in one. */
+/** Bugs found by model checking, and later ones. Each must appear in a row of the table. */
 const TICKETS = [
   4643, 4646, 3023, 4394, 4685, 4712, 2845, 3911, 4785, 4925, 4846, 4882, 5094, 4689, 4766, 4814,
   4839, 2623, 3701,

@@ -31,7 +31,7 @@ interface Point {
   readonly timeMs: number;
   readonly zxid: number;
   readonly contents: ReadonlyMap<string, string>;
-  /** The recorder ran before and after it. */
+  /** Whether the recorder was running before and after this point. */
   readonly isRecorded: boolean;
 }
 
@@ -91,7 +91,7 @@ export class ArchiveModel {
     return this.#drill.server(sid).machine as Peer;
   }
 
-  /** A broken range takes a step for its snapshot, and another to confirm the time. */
+  /** After a range breaks, the archiver needs one step to snapshot and one to confirm the time. */
   async #settle(): Promise<void> {
     const drill = this.#drill;
     const epochs = () => new Set(drill.ensemble.statuses().map((status) => status.currentEpoch));
@@ -242,7 +242,7 @@ export class ArchiveModel {
     else {
       assert.match(message, /it was not recorded/);
       const isExpired = keep > 0 && timeMs < this.#nowMs() - (keep - 1) * scheduleMs;
-      // A range ends where its last file is destroyed while it is written.
+      // A range ends early if its last file is destroyed while being written.
       assert.ok(!isRecorded || isExpired || this.#damaged.size > 0, `${timeMs}: ${message}`);
       COUNTS[isRecorded ? 'expired' : 'refused']++;
     }

@@ -66,7 +66,7 @@ function outcomeOf(drill: DamageDrill, sid: number): string {
   return drill.metric(sid, 'zabra_repairs') > 0 ? 'scrub' : 'no loss';
 }
 
-/** The victim's own files are enough again, and no damaged one is left among them. */
+/** Asserts that the victim has no damaged file left and can restart from its own files. */
 function expectRepaired(
   drill: DamageDrill,
   sid: number,

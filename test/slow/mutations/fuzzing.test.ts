@@ -54,7 +54,7 @@ function breakRule(root: string, { file, find, replace }: Edit): void {
   writeFileSync(path, parts.join(replace));
 }
 
-/** What a run of the copy says, in a process of its own; empty when it finds nothing. */
+/** Fuzzes the mutated copy in a child process. Returns the finding, or '' if there is none. */
 function hunt(root: string, server: string): string {
   const of = (file: string) =>
     JSON.stringify(pathToFileURL(join(root, 'test/dist/local/fuzz', file)).href);

@@ -56,7 +56,7 @@ function hunt(root: string, mutation: Mutation): Found | null {
   return JSON.parse(output) as Found | null;
 }
 
-/** `ZABRA_NIGHT=1` runs those, too, that take long to be found. */
+/** `ZABRA_NIGHT=1` also runs the mutations that take long to detect. */
 const isNight = process.env['ZABRA_NIGHT'] === '1';
 const wanted = MUTATIONS.filter(({ seeds }) => isNight || seeds <= SEEDS_QUICK);
 

@@ -8,7 +8,7 @@ import { passes } from './recipe-drill.ts';
 const part = 1;
 const LOOK_AGAIN_MS = 20;
 
-/** Its holder never hears that the session is over. */
+/** A lock whose holder is never notified that its session has ended. */
 export const deafLock = (): HoldExercise =>
   new HoldExercise('deaf lock', {
     part,
@@ -22,7 +22,7 @@ export const deafLock = (): HoldExercise =>
     },
   });
 
-/** A place whose reply was lost is forgotten, and those behind it wait. */
+/** A lock that orphans its znode if the create's reply is lost, which blocks later waiters. */
 export const forgetfulLock = (): HoldExercise =>
   new HoldExercise('forgetful lock', {
     part,

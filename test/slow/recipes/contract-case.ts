@@ -17,7 +17,7 @@ export const CHROOT = '/chroot';
 const ACL = [{ scheme: 'ip', id: '10.0.0.0/8', perms: Perms.ALL }];
 const CASE_MS_MAX = 30 * SESSION_MS;
 const CALM_MS = 200;
-/** The grace for a cleanup, and a little more. */
+/** The cleanup grace period, plus a small margin. */
 const ABORT_MS_MAX = 110;
 
 export interface Cast {
@@ -49,7 +49,7 @@ export class ContractCase {
     this.#stage = { world, subject, admin, path: `/${world.users.length}/recipe`, abort, later };
   }
 
-  /** False if the subject has made no request with that number. */
+  /** Returns false if the client under test made no request with that number. */
   async run(name: string, scenario: Scenario, number: number): Promise<boolean> {
     await this.#cast.world.finish('the case', CASE_MS_MAX, this.#play(name, scenario, number));
     return this.#hasStruck;

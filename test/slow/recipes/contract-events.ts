@@ -12,7 +12,7 @@ export interface Stage {
   readonly admin: User;
   readonly path: string;
   readonly abort: () => void;
-  /** The case waits for it before it looks for leftovers. */
+  /** Registers an action that the case awaits before it checks for leaks. */
   readonly later: (action: () => Promise<unknown>) => void;
 }
 
@@ -23,11 +23,11 @@ export interface ContractEvent {
   readonly renews?: false;
   /** Znodes are deleted behind the recipe's back. */
   readonly deletes?: true;
-  /** Before the request is sent. True: the request is not sent. */
+  /** Called before the request is sent. Returning true drops the request. */
   before?(stage: Stage, request: Request): boolean | void | Promise<void>;
   /** After the request is sent. */
   during?(stage: Stage): void;
-  /** After its reply, before the recipe sees that. */
+  /** Called after the reply arrives, before the recipe sees it. */
   after?(stage: Stage): void | Promise<void>;
 }
 
@@ -36,7 +36,7 @@ type Strike = Pick<ContractEvent, 'before' | 'during' | 'after'>;
 const EXPIRY_MS = 2.5 * SESSION_MS;
 const LOST = ['HoldLostError', 'unknown'];
 
-/** Requests or replies vanish for 20 ms. Then the connection breaks, and stays away for `ms`. */
+/** Drops requests or replies for 20 ms, then breaks the connection and keeps it down for `ms`. */
 function lose({ world, subject, later }: Stage, what: 'request' | 'reply', ms: number): void {
   const { net, ensemble } = world.drill;
   const ways = (isUp: boolean) =>

@@ -17,9 +17,9 @@ export interface Play {
   readonly peerOptions: z.AclOptions;
   /** Whether znodes may have been deleted behind the recipe's back. */
   readonly deletes: boolean;
-  /** Checks the subject's error against the contract, and gives what became of the call. */
+  /** Checks the subject's error against the contract, and returns the call's outcome. */
   readonly subject: <T>(call: Promise<T>) => Promise<{ value: T } | 'refused' | 'unknown'>;
-  /** Resolves once the subject's cleanups in the background must be over. */
+  /** Resolves once the subject's background cleanups must have finished. */
   readonly calm: () => Promise<void>;
 }
 
@@ -48,7 +48,7 @@ function holding(way: Way, peerWay = way): Scenario {
     let highest = 0n;
     const work: z.LockWork<void> = async (signal, token) => {
       if (signal.aborted) faults.push('work began after the loss');
-      // The news of a deletion may reach the next holder first.
+      // The next holder may be notified of a deletion before the current one.
       if (!deletes && [...inside].some(({ aborted }) => !aborted)) faults.push('two are inside');
       if (!deletes && token <= highest) faults.push('the token is old');
       highest = token;
@@ -77,7 +77,7 @@ const tryLock: Way = async (zk, path, work, options) => {
   }
 };
 
-/** The subject adds or removes one item. Nothing comes twice, and nothing is lost unannounced. */
+/** The subject adds or removes one item. No item may be duplicated or silently lost. */
 function queueing(znodes: 'curator' | 'kazoo-locking', use: (play: Play) => Promise<string>) {
   return async (play: Play): Promise<void> => {
     const { peer, path, peerOptions, deletes } = play;
@@ -106,7 +106,7 @@ function queueing(znodes: 'curator' | 'kazoo-locking', use: (play: Play) => Prom
   };
 }
 
-/** The peer writes 1 to 3, and the subject must come to see the last value. */
+/** The peer writes 1 to 3, and the subject must eventually see the last value. */
 function watching(
   write: (play: Play, value: string) => Promise<unknown>,
   watch: (play: Play) => AsyncIterable<string | null | undefined>,
@@ -136,7 +136,7 @@ const setAt = (below: string, json = false) => {
     z.setText(peer, path + below, json ? `{"address":"${value}"}` : value, peerOptions);
 };
 
-/** The member is there while its signal says so, and gone after its release. */
+/** The member must be listed unless its signal is aborted, and be gone after its release. */
 function joining(join: (play: Play) => Promise<z.Membership>, below = ''): Scenario {
   return async (play) => {
     const { peer, path } = play;

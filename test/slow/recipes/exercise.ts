@@ -4,8 +4,8 @@ import type { User } from './recipe-world.ts';
 
 export interface Exercise {
   readonly name: string;
-  /** Once through. It may fail as calls of the client do. */
+  /** Runs one iteration, which may fail with the client's usual errors. */
   use(user: User): Promise<void>;
-  /** What is wrong, once nobody uses it any more. */
+  /** Returns the invariant violations; called after all users have stopped. */
   faults(user: User): Promise<readonly string[]>;
 }

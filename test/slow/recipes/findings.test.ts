@@ -20,7 +20,7 @@ interface Scene {
   readonly world: RecipeWorld;
   readonly one: User;
   readonly two: User;
-  /** Cuts the user off for so long. */
+  /** Partitions the user from the servers for `ms`. */
   readonly cutOff: (user: User, ms: number) => Promise<void>;
 }
 
@@ -271,7 +271,7 @@ row('R9: together runs any number of rounds', async ({ world, one, two }) => {
     }
   };
   await Promise.all(users.map(work));
-  // What crashed workers leave behind lets nobody through.
+  // A znode left by crashed workers must not open the barrier.
   await two.zk.create('/b/ready');
   assert.ok(await isPending(z.together(two.zk, '/b', 2, () => {})));
 });

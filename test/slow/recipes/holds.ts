@@ -23,7 +23,7 @@ const LONG_ONE_OF = 10;
 const LEASES = 2;
 
 export interface Way {
-  /** How much of it one takes: two whose parts are more than 1 exclude each other. */
+  /** The holder's share of the resource. Holders conflict if their shares add up to more than 1. */
   readonly part: number;
   readonly hold: (zk: ZooKeeperClient, work: LockWork<void>) => Promise<void>;
 }
@@ -38,7 +38,7 @@ export class HoldExercise implements Exercise {
   readonly name: string;
   readonly #ways: readonly Way[];
   readonly #believers = new Set<Believer>();
-  /** Highest token of each part. */
+  /** The highest token seen for each value of `part`. */
   readonly #tokens = new Map<number, bigint>();
   readonly #faults = new Set<string>();
   #count = 0;

@@ -11,12 +11,12 @@ import { RecipeWorld, type User } from './recipe-world.ts';
 const USERS = 4;
 const TROUBLES = 5;
 const BETWEEN_MS_MAX = 1000;
-/** Sessions of before are over by then. */
+/** Long enough for sessions from the fault phase to expire. */
 const SETTLE_MS = 3000;
 const CALM_MS = 3000;
 const AFTER_FAILURE_MS = 10;
 
-/** Throws for a seed in which one of them breaks a promise. */
+/** Runs one seed, and throws if a recipe violates a guarantee. */
 export async function runRecipes(seed: number, exercises: readonly Exercise[]): Promise<void> {
   const world = new RecipeWorld(seed);
   const { drill, prng } = world;
@@ -27,7 +27,7 @@ export async function runRecipes(seed: number, exercises: readonly Exercise[]): 
       users.map((user) => new Practice(exercise, user)),
     );
     const done = Promise.all(pairs.map((practice) => practice.goOn()));
-    // It is waited for at the end.
+    // The promise is awaited at the end.
     done.catch(() => {});
 
     for (let count = 0; count < TROUBLES; count++) {
@@ -52,7 +52,7 @@ export async function runRecipes(seed: number, exercises: readonly Exercise[]): 
   });
 }
 
-/** One user's with one exercise. */
+/** One user running one exercise repeatedly. */
 class Practice {
   count = 0;
   isOver = false;

@@ -15,14 +15,14 @@ import { SimClient } from '#server/sim/world/sim-client.js';
 import type { Planned } from '#server/sim/world/sim-clock.js';
 import { TappedSession } from './tapped-session.ts';
 
-/** As simulated clients count. */
+/** The start of the monotonic clock, the same as for simulated clients. */
 const MONOTONIC_START_MS = 5_000_000;
 const FRAME_BYTES_MAX = 1_048_575;
 export const SESSION_MS = 1000;
 
 const realImmediate = globalThis.setImmediate;
 
-/** Longest time that something is broken, ms. */
+/** The maximum duration of a fault, ms. */
 const BROKEN_MS_MAX = 2 * SESSION_MS;
 
 export interface User {
@@ -36,9 +36,9 @@ export class RecipeWorld {
   readonly drill = new Drill({ voterCount: 3 });
   readonly prng: Prng;
   readonly users: User[] = [];
-  /** Those of `setTimeout` that have neither fired nor been cleared. */
+  /** The `setTimeout` timers that have neither fired nor been cleared. */
   readonly timers = new Set<Planned>();
-  /** Something was handed to a promise. */
+  /** Whether promise callbacks may be waiting to run. */
   #isStirred = true;
 
   constructor(seed: number) {
@@ -96,7 +96,7 @@ export class RecipeWorld {
     return await work;
   }
 
-  /** Lets so much time go by. */
+  /** Advances simulated time by `ms`, or until `isDone`. */
   async run(ms: number, isDone = (): boolean => false): Promise<void> {
     this.#isStirred = true;
     const { clock } = this.drill;
@@ -110,7 +110,7 @@ export class RecipeWorld {
     clock.nowUs = untilUs;
   }
 
-  /** A server dies or is cut off, or a program is, or connections break. */
+  /** Injects a fault: kills a server, partitions a server or a client, or breaks connections. */
   async trouble(): Promise<void> {
     const { drill, prng } = this;
     const sid = 1 + prng.below(3);

@@ -8,7 +8,7 @@ import { exercisesFor } from './exercises-for.ts';
 import { runRecipes } from './recipe-drill.ts';
 
 const SEEDS = 5;
-/** Enough for each of the mistakes. */
+/** Enough seeds to detect each faulty lock. */
 const SEEDS_TO_FIND = 20;
 
 describe('recipes in simulated time', { concurrency: 1 }, () => {

@@ -24,7 +24,7 @@ const PAUSE_MS = 50;
 const mayBeDone = (error: unknown): boolean =>
   isZooKeeperError(error) && error.outcome === 'unknown';
 
-/** Nothing is taken twice, and nothing is lost but what was taken as a connection broke. */
+/** No item is taken twice, and none is lost unless a connection broke during the take. */
 export class QueueExercise implements Exercise {
   readonly name = 'queue';
   readonly #put = new Set<string>();
@@ -90,7 +90,7 @@ export class AckedQueueExercise implements Exercise {
   }
 }
 
-/** Everybody gets another number, and none is left out but where a connection broke. */
+/** Every caller gets a unique number, with gaps only where a connection broke. */
 export class CounterExercise implements Exercise {
   readonly name = 'counter';
   readonly #numbers = new Set<number>();
@@ -116,7 +116,7 @@ export class CounterExercise implements Exercise {
   }
 }
 
-/** Who joins sees itself, and nobody is left behind. */
+/** A member sees itself after joining, and no member remains at the end. */
 export class GroupExercise implements Exercise {
   readonly name = 'group';
 
@@ -135,7 +135,7 @@ export class GroupExercise implements Exercise {
   }
 }
 
-/** Who watches it hears of the last change. */
+/** A watcher eventually sees the latest value. */
 export class ValueExercise implements Exercise {
   readonly name = 'value';
   #last = 0;
@@ -154,7 +154,7 @@ export class ValueExercise implements Exercise {
   }
 }
 
-/** Whoever has changed something below it hears of it. */
+/** A client that watches the tree sees its own change. */
 export class TreeExercise implements Exercise {
   readonly name = 'tree';
   readonly #last = new Map<string, number>();

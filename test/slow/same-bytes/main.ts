@@ -24,7 +24,7 @@ function buildOf(commit: string): string {
   if (existsSync(path.join(folder, DIST))) return folder;
   run(ROOT, 'git', 'worktree', 'prune');
   run(ROOT, 'git', 'worktree', 'add', '--force', '--detach', folder, hash);
-  // With the links between the packages as they are, relative.
+  // Keep the symlinks between the packages relative.
   const modules = path.join(ROOT, 'node_modules');
   cpSync(modules, path.join(folder, 'node_modules'), { recursive: true, verbatimSymlinks: true });
   run(folder, 'npx', '--no-install', 'tsc', '-b');

@@ -39,7 +39,7 @@ async function load(folder: string): Promise<Build> {
   return Object.assign({}, ...modules) as Build;
 }
 
-/** One for each way of a connection and for each disk. */
+/** One hash for each direction of a connection and for each disk. */
 const streams = new Map<unknown, Hash>();
 
 function streamOf(key: unknown): Hash {
@@ -64,7 +64,7 @@ build.SimDisk.prototype.submit = function submitAndNote(request): void {
   if (request.kind !== 'read') {
     const stream = streamOf(this);
     for (const [name, value] of Object.entries(request)) {
-      // Of the token nobody reads anything but that it is another one.
+      // Tokens only need to be distinct, so their values are not compared.
       if (name === 'token') continue;
       const pieces: readonly unknown[] = Array.isArray(value) ? value : [value];
       for (const piece of pieces) {

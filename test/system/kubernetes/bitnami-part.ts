@@ -62,7 +62,7 @@ export async function bitnamiPart(fixture: Fixture): Promise<void> {
 
 async function runs(step: Step, release: Release, server: 'Apache' | 'Zabra'): Promise<void> {
   await release.rolledOut(step, 3);
-  // Their probe passes before a server has a leader.
+  // Bitnami's probe passes before a server has a leader.
   for (const ordinal of [0, 1, 2]) {
     const ask = `bash -c 'until printf srvr | nc 127.0.0.1 2181 | grep -B9 Mode; do sleep 1; done'`;
     const { stdout } = await release.exec(step, ordinal, ask, { secondsMax: 60 });

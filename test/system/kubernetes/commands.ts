@@ -22,7 +22,7 @@ export class Shell {
     this.#folder = folder;
   }
 
-  /** Throws when it takes longer than that. */
+  /** Runs a command; throws if it takes longer than `secondsMax`. */
   async run(command: string, secondsMax: number): Promise<Ran> {
     const beganMs = performance.now();
     const started = this.start(command);
@@ -42,7 +42,7 @@ export class Shell {
   }
 }
 
-/** A command that runs; a process group of its own, so that all of it can be ended. */
+/** A running command, in its own process group so that all its processes can be stopped. */
 export class Started {
   output = '';
   stdout = '';

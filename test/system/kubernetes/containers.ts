@@ -25,12 +25,12 @@ export class Container {
       const text = readFileSync(join(this.#group, 'cgroup.procs'), 'utf8');
       return text.split('\n').filter((pid) => pid !== '');
     } catch {
-      // The group goes with its last process.
+      // The control group is removed when its last process exits.
       return [];
     }
   }
 
-  /** When its first process began, in seconds since the machine started. */
+  /** The start time of the container's first process, in seconds since boot. */
   startedAt(): number {
     return Math.min(...this.processes.map(processStart));
   }
@@ -44,7 +44,7 @@ export class Container {
   }
 }
 
-/** Field 22 of its state, which is the 20th behind the name in parentheses. */
+/** Reads field 22 of /proc/PID/stat, which is the 20th after the name in parentheses. */
 function processStart(pid: string): number {
   const state = readFileSync(`/proc/${pid}/stat`, 'utf8');
   const fields = state.slice(state.lastIndexOf(')') + 2).split(' ');

@@ -15,7 +15,7 @@ const EVERY_MS = 20;
 
 export class FirstAnswers {
   readonly #leases: string;
-  /** Seconds since the machine started, by address; -1 while it is being asked. */
+  /** The time of the first answer in seconds since boot, by address; -1 while still polling. */
   readonly #answered = new Map<string, number>();
   #timer: NodeJS.Timeout | null = null;
 
@@ -47,7 +47,7 @@ export class FirstAnswers {
     }
   }
 
-  /** Again and again, for as long as the address is leased. */
+  /** Polls with `ruok` for as long as the address is leased. */
   #ask(address: string): void {
     let text = '';
     const socket = connect(CLIENT_PORT, address, () => socket.write('ruok'));
@@ -55,7 +55,7 @@ export class FirstAnswers {
     socket.on('data', (chunk) => {
       text += chunk.toString();
     });
-    // Its failures end in close as well.
+    // An error is followed by a close event, which handles it.
     socket.on('error', () => {});
     socket.on('close', () => {
       if (text === 'imok') this.#answered.set(address, uptime());

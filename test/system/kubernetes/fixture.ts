@@ -28,14 +28,14 @@ export class Fixture {
     this.transcript = new Transcript(this.shell);
   }
 
-  /** The standard output of a command that is no step of anything; throws when it fails. */
+  /** Runs a command outside the transcript and returns its standard output; throws on failure. */
   async said(command: string, secondsMax = SECONDS_MAX): Promise<string> {
     const { code, output, stdout } = await this.shell.run(command, secondsMax);
     if (code !== 0) throw new Error(`Cannot run "${command}": ${output}`);
     return stdout;
   }
 
-  /** A file where a command will look for it. */
+  /** Writes a file in the commands' working directory. */
   write(name: string, text: string): string {
     const file = join(this.folder, name);
     mkdirSync(dirname(file), { recursive: true });
@@ -53,7 +53,7 @@ export class Fixture {
     await this.said(`kubectl apply --filename volumes/${part}`);
   }
 
-  /** When no claim is left that needs them. */
+  /** Deletes all volumes; call once no claim needs them. */
   async removeVolumes(): Promise<void> {
     await this.said('kubectl delete persistentvolume --all --wait');
   }

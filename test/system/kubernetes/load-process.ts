@@ -14,7 +14,7 @@ import type { LoadReport } from './load.ts';
 
 const ROOT = '/load';
 const PER_SECOND = 20;
-/** Reads on their way at once. */
+/** The maximum number of reads in flight. */
 const READS_MAX = 200;
 
 const [, , servers = '', security = '{}'] = process.argv;

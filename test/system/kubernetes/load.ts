@@ -12,10 +12,10 @@ const DEADLINE_MS = 120_000;
 
 export interface LoadReport {
   readonly acknowledged: number;
-  /** Of these, how many were read again with what was written; 0 before the end. */
+  /** How many acknowledged writes were read back with the right data; 0 until the end. */
   readonly readBack: number;
   readonly epoch: number;
-  /** Of both clients, since the beginning. */
+  /** The total number of connections that both clients have made. */
   readonly connections: number;
 }
 
@@ -65,21 +65,21 @@ export class Load {
     return load;
   }
 
-  /** Judges the sessions; throws when one was lost or the process is gone. */
+  /** Checks the sessions; throws if one was lost or the process has exited. */
   async report(): Promise<LoadReport> {
     const answer = this.#answer();
     this.#child.send('report');
     return await answer;
   }
 
-  /** Ends it, when everything has been read back. */
+  /** Reads all writes back and stops the load. */
   async end(): Promise<LoadReport> {
     const answer = this.#answer();
     this.#child.send('end');
     return await answer;
   }
 
-  /** The part has failed: nobody asks any more. */
+  /** Kills the load without a report, after a part has failed. */
   abandon(): void {
     if (this.#child.exitCode === null) this.#child.kill('SIGKILL');
   }

@@ -42,7 +42,7 @@ for (const name of asked.length > 0 ? asked : Object.keys(PARTS)) {
   } catch (error) {
     broken++;
     console.log(`not ok ${name} ended: ${String(error)}`);
-    // What is left of it would be in the way of the next one.
+    // The failed part's leftovers would interfere with the next part.
     break;
   }
 }

@@ -122,7 +122,7 @@ function record(address: string): Buffer {
   return bytes;
 }
 
-/** Of other types a name has none; that is another answer than that it is not there. */
+/** An existing name gets an empty answer for other query types, as opposed to NXDOMAIN. */
 function answer(message: Buffer, names: Names): Buffer {
   const { name, type, end } = questionOf(message);
   const found = names.get(name);
@@ -141,7 +141,7 @@ async function follow(): Promise<void> {
   try {
     names = await read();
   } catch (error) {
-    // A control plane that does not answer for a moment takes no name away.
+    // Keep the known names while the control plane is briefly unavailable.
     console.error(`Cannot read services and endpoints: ${String(error)}`);
   }
   setTimeout(follow, EVERY_MS);

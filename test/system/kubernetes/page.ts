@@ -16,7 +16,7 @@ export class Page {
     this.#commands = new Set(lines.filter((line) => /^(?:kubectl|for) /.test(line)));
   }
 
-  /** The same, when the page has it, with `<node>` replaced. */
+  /** Returns `text` with `<node>` replaced; throws if the page does not contain the command. */
   command(text: string, node = ''): string {
     if (!this.#commands.has(text)) throw new Error(`${PAGE} does not say "${text}"`);
     this.#given.add(text);

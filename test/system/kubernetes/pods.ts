@@ -40,11 +40,11 @@ interface WatchEvent {
 }
 
 export interface Change {
-  /** Of the clock that `performance.now` reads. */
+  /** The arrival time, from `performance.now`. */
   readonly atMs: number;
   readonly pod: Pod;
   readonly isGone: boolean;
-  /** Of all pods, once this had changed. */
+  /** The number of ready pods after this change. */
   readonly readyCount: number;
 }
 
@@ -52,7 +52,7 @@ export class Pods {
   readonly changes: Change[] = [];
   readonly now = new Map<string, Pod>();
   readonly #watch: Started;
-  /** What has been read of the watch's output. */
+  /** The offset up to which the watch's output has been parsed. */
   #read = 0;
 
   constructor(shell: Shell, selector: string, namespace = 'default') {
@@ -65,7 +65,7 @@ export class Pods {
     await this.#watch.stop();
   }
 
-  /** Changes of one pod from the given number of changes on. */
+  /** The changes of one pod, starting at index `from` of `changes`. */
   of(name: string, from = 0): readonly Change[] {
     return this.changes.slice(from).filter(({ pod }) => pod.metadata.name === name);
   }
@@ -78,7 +78,7 @@ export class Pods {
     await waitFor(what, seconds * 1000, condition, 50);
   }
 
-  /** Until so many pods are ready, and no others are there. */
+  /** Waits until exactly `count` pods exist and all are ready. */
   async untilReady(count: number, seconds: number): Promise<void> {
     await this.until(`${count} ready pods`, seconds, () => {
       return this.readyCount === count && this.now.size === count;
@@ -98,7 +98,7 @@ export class Pods {
     return pod;
   }
 
-  /** An event is a line. */
+  /** Parses the watch's new output, one event per line. */
   #parse(): void {
     const text = this.#watch.stdout;
     const end = text.lastIndexOf('\n') + 1;
@@ -131,7 +131,7 @@ export function shownState(pod: Pod): string {
   return `${ready ? 1 : 0}/1 ${status}`;
 }
 
-/** The states that a pod went through, each once. */
+/** The states that a pod went through, without consecutive duplicates. */
 export function statesOf(changes: readonly Change[]): string[] {
   const states = changes.map(({ pod, isGone }) => (isGone ? 'gone' : shownState(pod)));
   return states.filter((state, index) => state !== states[index - 1]);

@@ -108,7 +108,7 @@ async function underLoad(fixture: Fixture, pods: Pods): Promise<void> {
   }
 }
 
-/** Who votes, as the ensemble has committed it. */
+/** Checks the voters in the committed configuration. */
 async function members(step: Step, wanted: readonly number[]): Promise<void> {
   const { output } = await step.command('kubectl exec zk-0 -- zkCli.sh config');
   const found = [...output.matchAll(/^server\.(\d+)=.*:participant/gm)].map(([, id]) => Number(id));

@@ -15,7 +15,7 @@ export class Release {
   readonly fixture: Fixture;
   readonly name: string;
   readonly namespace: string;
-  /** Of the StatefulSet and the clients' service. */
+  /** The name of the StatefulSet and of the client service. */
   readonly set: string;
   readonly pods: Pods;
   #load: Load | null = null;
@@ -68,7 +68,7 @@ export class Release {
     });
   }
 
-  /** Our chart, with the values of the last upgrade and these. */
+  /** Upgrades with our chart, using the previous values plus `sets`. */
   upgrade(step: Step, sets: string, options: CommandOptions = {}): Promise<Ran> {
     return this.helm(step, `upgrade ${this.name} ${CHART} --reuse-values --set ${sets}`, options);
   }
@@ -82,7 +82,7 @@ export class Release {
     await this.pods.untilReady(count, SECONDS_MAX);
   }
 
-  /** As the manual advises: behind a service, a connection can wait for a pod that is gone. */
+  /** Uses pod names, as the manual advises: via a service, a connect can hang on a deleted pod. */
   async beginLoad(port: number, security = {}): Promise<void> {
     const domain = `${this.set}-headless.${this.namespace}.svc.cluster.local`;
     const servers = [0, 1, 2].map((ordinal) => `${this.set}-${ordinal}.${domain}:${port}`);

@@ -8,7 +8,7 @@ const LEADER_CHANGES_MAX = 2;
 const STATUS = 'kubectl rollout status sts/zk';
 export const ROLL_SECONDS_MAX = 400;
 
-/** As things stood before the command that began it. */
+/** The state before the command that started the rolling update. */
 export interface RollBegin {
   readonly from: number;
   readonly epoch: number;
@@ -19,7 +19,7 @@ export async function beforeRoll(pods: Pods, load: Load): Promise<RollBegin> {
   return { from: pods.changes.length, epoch };
 }
 
-/** Follows it to its end; `order` are the pods as they must go. */
+/** Follows a rolling update to its end; `order` is the expected order of pod restarts. */
 export async function followRoll(
   step: Step,
   pods: Pods,

@@ -10,9 +10,9 @@ import type { Step } from './transcript.ts';
 import { NAMES, type Tutorial, WATCH } from './tutorial.ts';
 
 const STOP_MS_MAX = 5000;
-/** More than T20 shows. */
+/** More than the 20 log lines that T20 shows. */
 const LINES_AT_REST = 24;
-/** The lines of a log, as log4j.properties asks for them. */
+/** The log line format that log4j.properties specifies. */
 const LOG_LINE = new RegExp(
   '^\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d,\\d{3} \\[myid:\\d*\\] - ' +
     '(TRACE|DEBUG|INFO |WARN |ERROR|FATAL) \\[.+:[A-Za-z$]+@\\d+\\] - .*$',
@@ -62,7 +62,7 @@ function shownEnding(name: string): RegExp {
   return new RegExp(`^${name} +\\d/1 +Terminating`, 'm');
 }
 
-/** What the kubelet said of the container before the pod was gone. */
+/** Checks the exit code that the kubelet reported before the pod was deleted. */
 export function exitedWith143(tutorial: Tutorial, step: Step, name: string, from: number): void {
   const codes = tutorial.pods.of(name, from).flatMap(({ pod }) => {
     return containerOf(pod)?.state.terminated?.exitCode ?? [];
@@ -102,7 +102,7 @@ async function volumes(tutorial: Tutorial): Promise<void> {
     step.same('one for each pod, bound', found, wanted);
   });
   await transcript.step('T17', 'all that must last is on the volume', async (step) => {
-    // Since the kubelet made the file of its host name; what it may not read it has not written.
+    // Find files newer than the kubelet's /etc/hostname. Unreadable ones are not the server's.
     const others = "'(' -path /proc -o -path /etc/hosts -o ! -readable ')' -prune -o";
     const search = `find / -xdev ${others} -type f -newer /etc/hostname -print`;
     const command = `kubectl exec zk-0 -- ${search}`;
@@ -147,7 +147,7 @@ async function settings(tutorial: Tutorial): Promise<void> {
   });
 }
 
-/** Until the server has written so many lines since it began to serve. */
+/** Waits until the server has logged LINES_AT_REST lines since it began to serve. */
 async function atRest({ fixture }: Tutorial): Promise<void> {
   await waitFor(
     'a server at rest',
@@ -177,11 +177,11 @@ async function users(tutorial: Tutorial): Promise<void> {
   });
   await transcript.step('T22', 'the directory', async (step) => {
     const text = tutorial.page.command('kubectl exec -ti zk-0 -- ls -ld /var/lib/zookeeper/data');
-    // A terminal, as the command wants one.
+    // The command needs a terminal.
     const command = `script --quiet --return --command '${text}' /dev/null`;
     const { stdout } = await step.command(command);
-    // The server makes it 755 and inherits the group's bit from the volume. At each mount the
-    // kubelet adds the group's right to write, and this is the second one: see T22a for the first.
+    // The server creates it with mode 755, and it inherits setgid from the volume. The kubelet adds
+    // group write permission at each mount. This is the second mount; see T22a for the first.
     const wanted = /^drwxrwsr-x \d+ zookeeper zookeeper 4096 .* \/var\/lib\/zookeeper\/data\r?$/m;
     step.matches('owner and group; the mode is that of a second mount', stdout, wanted);
   });

@@ -11,7 +11,7 @@ const REFUSAL =
   'error when evicting pods/"zk-2" -n "default" (will retry after 5s): ' +
   "Cannot evict pod as it would violate the pod's disruption budget.";
 
-/** The page writes it out for zk-0 and zk-2, and says in a sentence that zk-1 is next. */
+/** The drain command. The page gives it for zk-0 and zk-2, and mentions zk-1 only in prose. */
 function drainOf(name: string): string {
   return (
     `kubectl drain $(kubectl get pod ${name} --template {{.spec.nodeName}}) ` +
@@ -74,7 +74,7 @@ async function look(tutorial: Tutorial): Promise<void> {
   });
 }
 
-/** What a drain that ends well says. */
+/** Checks the output of a successful drain. */
 function drained(step: Step, output: string, node: string, pod: string, word = 'cordoned'): void {
   step.matches(`${node} is ${word}`, output, new RegExp(`^node/${node} ${word}$`, 'm'));
   step.matches('the pod is evicted', output, new RegExp(`^pod/${pod} evicted$`, 'm'));

@@ -17,7 +17,7 @@ interface Check {
 
 export interface CommandOptions {
   readonly secondsMax?: number;
-  /** The exit code that it must have. */
+  /** The expected exit code. */
   readonly code?: number;
 }
 
@@ -33,7 +33,7 @@ export class Step {
     this.#shell = shell;
   }
 
-  /** Runs it, shows it and checks its exit code. */
+  /** Runs a command, prints it and checks its exit code. */
   async command(command: string, options: CommandOptions = {}): Promise<Ran> {
     const ran = await this.#shell.run(command, options.secondsMax ?? SECONDS_MAX);
     this.show(command, ran.output);
@@ -42,7 +42,7 @@ export class Step {
     return ran;
   }
 
-  /** In another terminal, until the caller stops and shows it. */
+  /** Starts a background command, as in a second terminal. The caller stops and prints it. */
   watch(command: string): Started {
     return this.#shell.start(command);
   }
@@ -65,7 +65,7 @@ export class Step {
     this.holds(what, pattern.test(found), `found ${JSON.stringify(found)}, wanted ${pattern}`);
   }
 
-  /** The number is part of what the document says. */
+  /** Checks that `found` is below `limit`, and records the measured value in the transcript. */
   less(what: string, found: number, limit: number, unit: string): void {
     const said = `${what}: ${Math.round(found)} ${unit}, less than ${limit}`;
     this.holds(said, found < limit, `found ${found}`);

@@ -22,7 +22,7 @@ export class Tutorial {
   readonly page = new Page();
   readonly pods: Pods;
   readonly answers: FirstAnswers;
-  /** The lower part of `get /hello`, as T10 saw it. */
+  /** The stat that `get /hello` printed in T10. */
   hello = '';
   load: Load | null = null;
 
@@ -43,7 +43,7 @@ export class Tutorial {
     return await step.command(this.page.command(text), options);
   }
 
-  /** The page's watch, from here until the condition holds. */
+  /** Runs the page's watch command until the condition holds. */
   async watch(
     step: Step,
     what: string,
@@ -53,14 +53,14 @@ export class Tutorial {
   ): Promise<string> {
     const watch = step.watch(this.page.command(command));
     await this.pods.until(what, secondsMax, condition);
-    // The watch is one of its own, and hears of it a moment later or earlier.
+    // This watch is separate from `pods`, and may see a change slightly earlier or later.
     await this.pods.until('the first line of a watch', secondsMax, () => watch.stdout !== '');
     await watch.stop();
     step.show(command, watch.output);
     return watch.stdout;
   }
 
-  /** Three new pods, one after another; `from` is the number of changes before they were made. */
+  /** Checks that three new pods start in order, using the changes from index `from` on. */
   async watchStart(step: Step, from: number): Promise<void> {
     await this.watch(step, 'three ready pods', START_SECONDS_MAX, () => this.pods.readyCount === 3);
     const changes = this.pods.changes.slice(from);

@@ -11,18 +11,18 @@ import { stringify } from 'yaml';
 import { ManifestSet, serverOf } from '../../local/manifests/manifest-set.ts';
 import { TUTORIAL } from '../../local/manifests/renderings.ts';
 
-/** Where it is published, and the commit that was read. */
+/** The source of the published manifest, and the commit that was read. */
 export const UPSTREAM =
   'kubernetes/website, content/en/examples/application/zookeeper/zookeeper.yaml at 5e84d3b4b8b3';
 const UPSTREAM_IMAGE = 'registry.k8s.io/kubernetes-zookeeper:1.0-3.4.10';
-/** Of the objects of that file as JSON, keys in order. */
+/** The digest of that file's objects, as JSON with sorted keys. */
 export const UPSTREAM_DIGEST = 'b82b12ee21415594088d63533f8df1287af355d00b5e1b72cff96acca5d4774d';
 
 export const OUR_IMAGE =
   new ManifestSet(TUTORIAL).statefulSets.map(serverOf).find(({ image }) => image !== '')?.image ??
   '';
 
-/** Labels and selectors are where `app` is a key. */
+/** Renames every `app` key, which occurs only in labels and selectors. */
 function relabelled(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(relabelled);
   if (typeof value !== 'object' || value === null) return value;

@@ -78,7 +78,7 @@ it('L1: every client survives the refusals of a full ensemble', async (context) 
     await waitForRefusing(follower, 1);
     await fillWithWatches(hoarder, 5000);
 
-    // A program is over with the full ensemble when it asks for room, or has failed.
+    // Programs that are done with the refusal phase: they have asked for space, or failed.
     const over = new Set<string>();
     const room = waitFor('all programs', TIMEOUT_MS, () => over.size === programs.length)
       .then(() => filling.delete(hoarder))

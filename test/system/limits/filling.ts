@@ -18,7 +18,7 @@ export async function gaugeOf({ clientPort }: ServerProcess, name: string): Prom
   return Number(found?.[1]);
 }
 
-/** False if the request was refused for lack of room. */
+/** False if the request was refused for lack of space. */
 export async function isAccepted(request: Promise<unknown>): Promise<boolean> {
   try {
     await request;
@@ -68,7 +68,7 @@ export class Filling {
     await Promise.all(Array.from({ length: WRITERS }, write));
   }
 
-  /** With `keepsEvery`, every such znode stays, which leaves holes all over the memory. */
+  /** With `keepsEvery` = n, every nth znode is kept, which fragments the memory. */
   async delete(client: ZooKeeperClient, keepsEvery = 0): Promise<void> {
     const erase = async (): Promise<void> => {
       for (let batch = this.#batches.pop(); batch !== undefined; batch = this.#batches.pop()) {

@@ -25,7 +25,7 @@ export class MemoryGroup {
     return ['sh', '-c', 'echo $$ > "$0" && exec "$@"', join(this.#directory, 'cgroup.procs')];
   }
 
-  /** Its processes must have exited. */
+  /** Removes the group, whose processes must have exited. */
   remove(): void {
     rmdirSync(this.#directory);
   }

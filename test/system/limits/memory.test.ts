@@ -53,7 +53,7 @@ class Trial {
     }
   }
 
-  /** Returns the part of the capacity that the new znodes' data has. */
+  /** Returns the size of the new znodes' data as a fraction of the memory capacity. */
   async fillUp(filling: Filling, dataBytes: number): Promise<number> {
     await this.withClient(async (client) => {
       await waitFor('a lasting refusal', DEADLINE_MS, async () => {
@@ -132,7 +132,7 @@ function trial(name: string, run: (trial: Trial) => Promise<void>): void {
   });
 }
 
-/** For those that take too long for CI. */
+/** For trials that take too long for CI. */
 const nightTrial: typeof trial = (name, run) => {
   if (process.env['ZABRA_LIMIT_MIB'] !== undefined) trial(name, run);
 };

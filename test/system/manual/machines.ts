@@ -21,15 +21,15 @@ const COMMAND_MS_MAX = 360_000;
 const run = promisify(execFile);
 
 export interface RunOptions {
-  /** What the commands read. */
+  /** The commands' standard input. */
   readonly input?: string;
-  /** In the network of this machine, to reach the registries of packages. */
+  /** Whether to run in the host's network, to reach package registries. */
   readonly isOnline?: boolean;
 }
 
 export class Machine {
   readonly name: string;
-  /** Of its systemd, as this machine counts. */
+  /** The pid of the machine's systemd, in the host's pid namespace. */
   readonly #pid: number;
 
   constructor(name: string, pid: number) {
@@ -37,12 +37,12 @@ export class Machine {
     this.#pid = pid;
   }
 
-  /** Its files, seen from outside. */
+  /** The host's path to a file of this machine. */
   path(file: string): string {
     return `/proc/${this.#pid}/root${file}`;
   }
 
-  /** What the commands print, in the checkout; those that fail are an error with all they said. */
+  /** Runs commands in the checkout and returns stdout. On failure, throws with all their output. */
   async run(commands: string, { input = '', isOnline = false }: RunOptions = {}): Promise<string> {
     const spaces = isOnline ? ['--mount', '--pid', '--ipc', '--uts'] : ['--all'];
     const shell = ['bash', '--norc', '-euo', 'pipefail', '-c', `cd /srv/zabra\n${commands}`];
@@ -73,7 +73,7 @@ export class Machines {
   static async start(names: readonly string[]): Promise<Machines> {
     const folder = mkdtempSync(join(tmpdir(), 'zabra-machines-'));
     const script = join(ROOT, 'test/system/manual/machines.sh');
-    // With the first process of a namespace all others end, and that one ends with us.
+    // All processes in a pid namespace die with its first one, which dies with this process.
     const spaces = ['--mount', '--net', '--pid', '--mount-proc', '--fork', '--kill-child'];
     const command = ['unshare', ...spaces, 'bash', script, folder, ROOT, ...names];
     const holder = spawn('setpriv', ['--pdeathsig', 'KILL', ...command], { stdio: 'inherit' });
@@ -92,7 +92,7 @@ export class Machines {
     const systemd = (): number | null => systemdOf(name, this.#holder.pid ?? -1);
     const machine = new Machine(name, await waitFor(`${name} to begin`, BOOT_MS_MAX, systemd));
     const hosts = names.map((other, at) => `${NETWORK}.${at + 1} ${other}\n`).join('');
-    // Before it has a bus it is "offline".
+    // systemd reports "offline" until its bus is up.
     await machine.run(`until systemctl is-system-running --wait 2>&1 | grep -qE 'running|degraded'
       do sleep 0.1
       done
@@ -112,7 +112,7 @@ export class Machines {
     rmSync(this.#folder, { recursive: true });
   }
 
-  /** Their control groups stay until no process is left in them. */
+  /** The machines' control groups can be removed only after all their processes have exited. */
   async #removeGroups(): Promise<boolean> {
     const ours = ['-depth', '-type', 'd', '-path', `*/${basename(this.#folder)}*`];
     await run('find', ['/sys/fs/cgroup', ...ours, '-delete']);
@@ -120,7 +120,7 @@ export class Machines {
   }
 }
 
-/** The first process of a machine; null: it has not begun. */
+/** The pid of a machine's first process, or null if it has not started. */
 function systemdOf(name: string, holder: number): number | null {
   const [script = -1] = childrenOf(holder);
   const isIt = (pid: number): boolean => wordsOf(pid).includes(`--machine=${name}`);

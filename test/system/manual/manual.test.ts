@@ -140,7 +140,7 @@ describe('the commands of the manual', { concurrency: 1, timeout: 850_000 }, () 
 
   it('show what can be recovered from an ensemble', async () => {
     await onAll(() => 'systemctl stop zookeeper');
-    // The members have changed since.
+    // Earlier tests have changed the membership.
     const there = { ' zoo.cfg': ` ${ZOO_CFG}`, '1,2,3': '1,3,4', 'server.4': 'server.5' };
     const plans = await first.run(recovery.block('recover --keep 1,2,3', there));
     assert.equal([...plans.matchAll(/--yes \S+$/gm)].length, 3, plans);

@@ -23,7 +23,7 @@ const [, addresses = ''] =
   /Clients connect to `([^`]+)`/.exec(readFileSync(join(ROOT, readme.file), 'utf8')) ?? [];
 const ports = addresses.split(',').map((address) => Number(address.split(':')[1]));
 assert.equal(ports.length, 3);
-// Nothing is sent to a server of somebody else.
+// Make sure that no command reaches an unrelated server on these ports.
 await assertFree(ports);
 
 const newcomer = new Newcomer(directory, JSON.parse(environment) as NodeJS.ProcessEnv);

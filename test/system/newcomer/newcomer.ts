@@ -33,7 +33,7 @@ const ABSENT = ['java', 'python', 'python3', 'go', 'cc', 'gcc', 'c++', 'clang', 
  */
 const NPM_SETTINGS = ['registry', 'proxy', 'https-proxy', 'noproxy', 'audit'];
 const PROXY_VARIABLE = /^(?:https?|no)_proxy$/i;
-/** Of npm, Node, the linters and the compiler. */
+/** Matches warnings from npm, Node, the linters and the compiler. */
 const WARNING = /^npm (?:warn|error|ERR!).*|^\(node:\d+\) .*|^Found [1-9]\d* warnings?.*/gim;
 
 export interface Command {
@@ -67,7 +67,7 @@ export class Newcomer {
     execFileSync('chown', ['-R', `${USER.uid}:${USER.gid}`, directory]);
   }
 
-  /** In a process group of its own, as a terminal starts it. */
+  /** Starts a command in its own process group, as a terminal does. */
   start(line: string): Command {
     const child = spawn('bash', ['-c', line], {
       ...USER,
