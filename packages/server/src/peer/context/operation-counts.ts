@@ -2,7 +2,7 @@
 
 import { OpCode } from '@zabra/protocol';
 
-/** Opcodes start at -11, so they are shifted. Those beyond the table wrap onto other slots. */
+/** Opcodes start at -11, so they are shifted. Those outside the table count only in the total. */
 const SHIFT = 16;
 const SLOTS = 256;
 
@@ -38,8 +38,8 @@ export class OperationCounts {
   total = 0;
 
   add(opcode: number): void {
-    const slot = (opcode + SHIFT) % SLOTS;
-    this.#counts[slot] = (this.#counts[slot] as number) + 1;
+    const slot = opcode + SHIFT;
+    if (slot >= 0 && slot < SLOTS) this.#counts[slot] = (this.#counts[slot] as number) + 1;
     this.total++;
   }
 
