@@ -77,7 +77,7 @@ export const INTS: readonly number[] = [
   0x100000, 0x7fffffff, -0x7fffffff, -0x80000000,
 ];
 
-/** 64-bit values as two halves, for zxids, times and configuration versions (ruling 5). */
+/** 64-bit values as two halves, for zxids, times and configuration versions. */
 export const LONGS: readonly (readonly [hi: number, lo: number])[] = [
   [0, 0],
   [0, 1],

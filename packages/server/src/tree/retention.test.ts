@@ -41,10 +41,10 @@ test('TreeReader continues if its next znode is new and gets deleted', () => {
   const tree = newTree('/a', '/m');
   const reader = tree.openReader();
   const second = tree.openReader();
-  assert.deepEqual(read(reader, 2), ['/a', '/m']);
   create(tree, '/b');
+  assert.deepEqual(read(reader, 2), ['/a', '/m']);
   // The reader has passed all children in its snapshot, and its cursor is on the new one.
-  reader.next(new JuteWriter(), 0);
+  assert.notEqual(reader.cursor, 0);
   tree.deleteNode('/b', 2);
   create(tree, '/a/c');
   assert.deepEqual(read(reader), []);

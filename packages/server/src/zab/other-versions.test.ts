@@ -124,8 +124,8 @@ describe('a learner', () => {
     fixture.hear(UNKNOWN_PACKET, 0, MORE);
     assert.deepEqual(fixture.host.takeDeeds(), []);
     assert.equal(fixture.link.closedFor, null);
-    // The data is the leader's `floorMs`, then `unheardMs`, which does not affect the reply.
-    fixture.hear(PacketType.PING, z(2, 0), bytesOf('00000008 0000000c'));
+    // The data is the leader's `floorMs`, then `unheardMs`, then an unknown field.
+    fixture.hear(PacketType.PING, z(2, 0), bytesOf('00000008 0000000c 0000002a'));
     assert.deepEqual(fixture.link.take(), ['PING 200000000 00000000']);
     assert.equal(fixture.learner.handOver?.requestLeadership(), true);
     fixture.link.take();
