@@ -14,6 +14,7 @@ import { orElse } from '../config/attempt.ts';
 import { memoryLimitBytes } from '../host/memory-limit.ts';
 import { trimMemory } from '../io/memory-trim.ts';
 import type { MemorySample } from '../peer/headroom/memory-headroom.ts';
+import { TrimSchedule } from './trim-schedule.ts';
 
 const FAR_MS = 250;
 const NEAR_MS = 25;
@@ -25,8 +26,6 @@ const COLLECT_PART = 0.75;
 const GARBAGE_PART = 1 / 32;
 const CRITICAL_PART = 0.88;
 const CRITICAL_COLLECT_MS = 1000;
-/** Trimming may take at most this fraction of the time. */
-const TRIM_TIME_PART = 1 / 20;
 /** With at least this memory limit, the server spends some tens of MiB to gain speed. */
 const ROOMY_BYTES = 1 << 30;
 /** The kernel's memory for an idle connection, which counts towards a control group's limit. */
@@ -58,7 +57,7 @@ export function watchMemory(configuredBytes: number, server: Watched): void {
   let collectedAtMs = 0;
   /** The low-water mark of allocated bytes since the last collection. */
   let floorBytes = 0;
-  let trimAtMs = 0;
+  const trims = new TrimSchedule();
   const heapLimitBytes = v8.getHeapStatistics().heap_size_limit;
   const look = (): void => {
     const nowMs = performance.now();
@@ -73,11 +72,11 @@ export function watchMemory(configuredBytes: number, server: Watched): void {
       usage = usageOf(server);
       [collectedAtMs, floorBytes] = [nowMs, usage.allocatedBytes];
     }
-    if (part > COLLECT_PART && nowMs >= trimAtMs) {
+    if (trims.isDue(part, nowMs)) {
       const startMs = performance.now();
       trimMemory();
-      trimAtMs = startMs + (performance.now() - startMs) / TRIM_TIME_PART;
       usage = usageOf(server);
+      trims.onTrimmed(usage.residentBytes / limit.limitBytes, startMs, performance.now());
     }
     server.onMemory({ ...limit, ...usage, heapLimitBytes });
     setTimeout(look, part > NEAR_PART ? NEAR_MS : FAR_MS).unref();
