@@ -69,12 +69,15 @@ class Tenant {
     this.writer = new Writer(client, root);
   }
 
-  /** Connects with all servers listed, `sid` first; the client chooses which one to use. */
+  /** Lists all servers. The client picks one at random, so this repeats until it picks `sid`. */
   static async enter(ensemble: TestEnsemble, sid: number): Promise<Tenant> {
-    const own = ensemble.servers[sid - 1]?.clientPort;
-    const others = ensemble.servers.map((server) => server.clientPort).filter((to) => to !== own);
-    const addresses = [own, ...others].map((port) => `127.0.0.1:${port}`).join(',');
-    const client = await connect(addresses, { sessionTimeoutMs: SESSION_TIMEOUT_MS });
+    const addresses = ensemble.servers.map(({ clientPort }) => `127.0.0.1:${clientPort}`);
+    const client = await waitFor(`a session on server ${sid}`, DEADLINE_MS, async () => {
+      const next = await connect(addresses.join(','), { sessionTimeoutMs: SESSION_TIMEOUT_MS });
+      if (next.server === addresses[sid - 1]) return next;
+      await next.close();
+      return null;
+    });
     const root = `/tenant-${sid}`;
     await client.create(root);
     await client.create(`${root}-lives`, '', { ephemeral: true });
