@@ -222,7 +222,7 @@ export const FINDING_KINDS = {
   ),
   'CHILDREN-MANY': warning(
     'a child list is larger than the output buffer limit of a client',
-    'raise zabra.clientOutputBytesMax; otherwise a client that lists the children is disconnected',
+    'raise zabra.clientOutputBytesMax; otherwise listing the children fails with MARSHALLINGERROR',
   ),
   'CHILDREN-NEAR-LIMIT': warning(
     'a child list takes at least 75% of jute.maxbuffer',
