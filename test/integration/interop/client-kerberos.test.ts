@@ -209,7 +209,7 @@ describe('Kerberos in the shell and the tools', () => {
       'an unknown service is refused',
       () => login(keytab(), '-Dzookeeper.server.principal=no/body'),
       1,
-      /get a Kerberos ticket for "no\/body@TEST\.LOCAL": .*not found.*Name the server's principal/,
+      /get a Kerberos ticket for "no\/body@TEST\.LOCAL": .*not found.*Specify the server's/,
     ],
     [
       'no ticket is refused',

@@ -244,7 +244,7 @@ function addRepairs(program: Command): void {
     )
     .option(
       '--kept <directory>',
-      'Only export the zabra.kept.* files to <directory>. These files hold data that this ' +
+      'Instead of recovering, export the zabra.kept.* files. They hold data that this ' +
         "server set aside because it conflicted with the leader's data",
     )
     .option(

@@ -2,7 +2,7 @@
  * DiskPort: submits the disk requests of the `log` module. It numbers each request, and calls the
  * request's callback on completion.
  *
- * After a request fails, later results cannot be trusted. DiskPort then stops sending requests and
+ * After most failures, later results cannot be trusted. DiskPort then stops sending requests and
  * ignores all completions. Two kinds of failure do not stop DiskPort, and are only reported to the
  * caller:
  * - A read fails.

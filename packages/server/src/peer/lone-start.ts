@@ -4,8 +4,8 @@
  *
  * - If Zabra has marked the data directory as belonging to an ensemble, the server refuses to start
  *   standalone unless `zabra.alone` is true.
- * - Apache ZooKeeper and older Zabra releases write no such mark. With their data, the server only
- *   warns if /zookeeper/config lists several servers, because that list may be long out of date.
+ * - Apache ZooKeeper and older Zabra releases write no such mark. With their data, the server warns
+ *   if /zookeeper/config lists several servers. It still starts, because the list may be outdated.
  */
 
 import { zxidToHex } from '@zabra/protocol';

@@ -15,7 +15,7 @@
  *   kill SID | power SID   kills the process, or cuts the power of its host
  *   restart SID...
  *   wipe SID               cuts the power and erases the volume
- *   as-backup SID          stops the process and keeps only Apache's files, as a backup does
+ *   as-backup SID          stops the process and deletes Zabra's side files, as after a restore
  *   isolate SID | heal     partitions a server from the others; ends all partitions
  *   slow-disk SID MS       sets the duration of the server's disk syncs
  *   state                  prints the status of every server

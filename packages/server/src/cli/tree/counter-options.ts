@@ -17,8 +17,8 @@ export function withCounters(command: Command): Command {
     )
     .option(
       '--counter-limit <count>',
-      "To copy a znode's sequence counter, the command creates and deletes children at the " +
-        'target. If that needs more than <count> children, the command skips the counter, ' +
+      "Maximum number of temporary children to create in order to advance a target znode's " +
+        'sequence counter. If a counter needs more, the command skips it, ' +
         'copies everything else and exits with 1',
       parseCount,
       COUNTER_LIMIT_DEFAULT,

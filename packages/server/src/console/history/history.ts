@@ -72,7 +72,7 @@ export class History {
     for (const one of endangered) {
       if ((await access.look(one)) === 'missing') continue;
       const reason = 'it is now a container or TTL znode, so the restored data could expire';
-      throw new Refusal('conflict', `Cannot restore "${one}": ${reason}. Delete it and retry`);
+      throw new Refusal('conflict', `Cannot restore "${one}": ${reason}. Delete the current znode`);
     }
     const file = Buffer.from(yaml);
     const copied = await importSubtree(access, { path, file, isDryRun, opensAcls: true }, job);

@@ -152,7 +152,7 @@ function failure(what: string, cause: unknown, otherAdvice: string): Error {
   // Strip the uninformative texts for the generic major status and for minor status 0.
   const why = message.replace(/^Unspecified GSS failure\.[^:]*: |: Success$/g, '');
   let advice = otherAdvice;
-  if (minor === NO_SERVER) advice = `Name the server's principal with ${SERVER_SETTINGS}`;
+  if (minor === NO_SERVER) advice = `Specify the server's principal with ${SERVER_SETTINGS}`;
   if (minor === NO_KDC || minor === NO_REALM) {
     advice = KDC_ADVICE;
   }

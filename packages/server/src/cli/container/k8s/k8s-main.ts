@@ -109,7 +109,7 @@ function addMembershipCommands(program: Command): void {
     .command('scale')
     .summary('Reconfigure the ensemble to have one voting member for each pod')
     .description(
-      "Make the ensemble's voting members match the pods of a StatefulSet. Run this command " +
+      'Change the number of voting members in a StatefulSet to --replicas. Run this command ' +
         'after you add pods, or run it with --shrink-only before you remove pods. It does not ' +
         'create or delete pods itself. The Helm chart runs it automatically.',
     );
