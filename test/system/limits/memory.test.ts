@@ -180,6 +180,14 @@ nightTrial('the gaps between large znodes are released, also during a replay', a
   await t.restartAll();
 });
 
+nightTrial('deleting every second value just above 4 KiB frees half of the memory', async (t) => {
+  const filling = new Filling('/medium', 4200);
+  await t.fillUp(filling, 4200);
+  await t.deleteAndWrite(filling, 2);
+  assert.ok((await t.fillUp(new Filling('/large', 500_000), 500_000)) > 0.42);
+  await t.restartAll();
+});
+
 trial('watches are refused in time, and leave other clients theirs', async (t) => {
   const hoarders = await Promise.all(t.servers.map(connectTo));
   const filling = new Filling('/data', 10_000);

@@ -4,7 +4,7 @@
  * and linking parents to children are handled elsewhere.
  *
  * Short znode data is stored in the record, after the path. Longer data gets its own block or,
- * above BLOCK_DATA_BYTES_MAX, its own buffer (`extents.ts`). A record therefore never has to move
+ * above BLOCK_DATA_BYTES_MAX, an extent (`extents.ts`). A record therefore never has to move
  * when its data grows. Only memory compaction moves records, and it runs between transactions.
  */
 
