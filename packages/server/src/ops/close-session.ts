@@ -23,6 +23,8 @@ import { replyNothing } from './reply.ts';
 const SESSION_WORK = 4;
 /** With more ephemerals, a pending record for each could take more memory than the tree has. */
 export const RECORDED_EPHEMERALS_MAX = 2000;
+/** The same limit for the total length of their paths. */
+const RECORDED_PATH_BYTES_MAX = 1 << 20;
 
 function skip(): boolean {
   return true;
@@ -32,7 +34,11 @@ function prepare(p: PrepareContext): number {
   const { bulk, tree } = p.database;
   const committed = tree.ephemeralCount(p.sessionHi, p.sessionLo);
   bulk.beforeChanges(SESSION_WORK + committed);
-  if (committed > RECORDED_EPHEMERALS_MAX) return prepareLarge(p);
+  const pathBytes = tree.ephemeralPathBytes(p.sessionHi, p.sessionLo);
+  if (pathBytes > RECORDED_PATH_BYTES_MAX) bulk.beforeBytes(pathBytes);
+  if (committed > RECORDED_EPHEMERALS_MAX || pathBytes > RECORDED_PATH_BYTES_MAX) {
+    return prepareLarge(p);
+  }
   const doomed = ephemeralsOf(p);
   bulk.beforeChanges(Math.max(0, doomed.length - committed));
   const list = p.database.options.closeSessionTxn ? new PathList(p) : null;
@@ -98,6 +104,8 @@ class PathList {
 function apply(a: ApplyContext): number {
   const { database, sessionHi, sessionLo } = a;
   database.bulk.beforeChanges(SESSION_WORK + database.tree.ephemeralCount(sessionHi, sessionLo));
+  const pathBytes = database.tree.ephemeralPathBytes(sessionHi, sessionLo);
+  if (pathBytes > RECORDED_PATH_BYTES_MAX) database.bulk.beforeBytes(pathBytes);
   const { paths } = readCloseSessionTxn(a.reader);
   if (a.reader.failed) return ErrorCode.MARSHALLINGERROR;
   database.sessions.remove(sessionHi, sessionLo);

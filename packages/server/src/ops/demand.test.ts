@@ -52,8 +52,8 @@ it('sets memory aside for closing sessions only if their ephemerals can have man
   const { database } = fixture.state;
   const builtInCount = database.tree.nodes.count;
   for (let n = 0; n < 100; n++) fixture.create(`/e${n}`, { flags: CreateMode.EPHEMERAL });
-  assert.equal(closingBytesOf(database), builtInCount * 400);
+  assert.equal(closingBytesOf(database), builtInCount * (400 + 2 * '/e99'.length));
   for (let n = 0; n < 200; n++) fixture.create(`/p${n}`);
   fixture.delete('/e0');
-  assert.equal(closingBytesOf(database), 99 * 400);
+  assert.equal(closingBytesOf(database), 99 * 400 + 2 * (9 * '/e1'.length + 90 * '/e10'.length));
 });

@@ -141,7 +141,9 @@ function sessionBytesOf({ tree, options }: Database, { sessionHi, sessionLo }: O
 /** Returns the memory needed to close one large session: a pending znode per ephemeral's parent. */
 export function closingBytesOf({ tree }: Database): number {
   const count = tree.totalEphemeralCount;
-  return Math.min(count, tree.nodes.count - count) * PENDING_ZNODE_BYTES;
+  const parentCount = Math.min(count, tree.nodes.count - count);
+  // A parent's path is a slice that retains one child's path, at up to two bytes per character.
+  return parentCount * PENDING_ZNODE_BYTES + 2 * tree.ephemeralPathBytesBound(parentCount);
 }
 
 class Tally {

@@ -159,6 +159,18 @@ test('the reply to a moved or expired session has an error code and no body', ()
   assert.equal(reader(reply).remaining(), 0);
 });
 
+test('closeSession keeps no record per ephemeral if a few have very long paths', () => {
+  const fixture = new StateFixture();
+  for (let index = 0; index < 30; index++) {
+    fixture.create(`/${index}`.padEnd(60_000, 'x'), { flags: 1 });
+  }
+  const close = fixture.prepare(OpCode.closeSession, NO_BODY);
+  assert.equal(fixture.state.pendingCount, 1);
+  assert.equal(fixture.commit(close).err, 'OK');
+  assert.equal(fixture.state.database.tree.totalEphemeralCount, 0);
+  assert.equal(fixture.state.digestMismatchCount, 0);
+});
+
 test('closeSession keeps no record per ephemeral, yet later writes see them as deleted', () => {
   const fixture = new StateFixture();
   fixture.create('/p');

@@ -73,7 +73,7 @@ export class DataTree {
       pathHash ?? PLAIN_PATH_HASH,
       options.newSlab,
     );
-    this.#owned = new OwnedNodes(extendedTypes);
+    this.#owned = new OwnedNodes(extendedTypes, (ref) => this.nodes.pathLength(ref));
     this.#addBuiltIn(0, '', ACL_ID_OPEN);
     const zookeeper = this.#addBuiltIn(this.nodes.root, ZOOKEEPER_PATH, ACL_ID_OPEN);
     this.#addBuiltIn(zookeeper, QUOTA_PATH, ACL_ID_OPEN);
@@ -280,6 +280,11 @@ export class DataTree {
     return bytes;
   }
 
+  /** An upper bound on the total path length of any `count` ephemerals. */
+  ephemeralPathBytesBound(count: number): number {
+    return Math.min(this.#owned.ephemeralPathBytes, count * this.#owned.ephemeralPathBytesMax);
+  }
+
   get totalEphemeralCount(): number {
     return this.#owned.ephemeralCount;
   }
@@ -370,7 +375,7 @@ export class DataTree {
     const { nodes } = this;
     return nodes.beginCompaction((from, to) => {
       this.childLists.drop(from);
-      this.#owned.remove(from, nodes.ownerHi(to), nodes.ownerLo(to));
+      this.#owned.remove(from, nodes.ownerHi(to), nodes.ownerLo(to), to);
       this.#owned.add(to, nodes.ownerHi(to), nodes.ownerLo(to));
     });
   }

@@ -22,7 +22,7 @@ test('nodeKind derives the kind of a znode from its stored owner', () => {
 });
 
 test('OwnedNodes removes an owner when its last znode is removed', () => {
-  const owned = new OwnedNodes(true);
+  const owned = new OwnedNodes(true, () => 1);
   owned.add(11, 1, 2);
   owned.add(12, 1, 2);
   owned.add(13, 1, 3);

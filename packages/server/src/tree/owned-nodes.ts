@@ -15,9 +15,15 @@ export class OwnedNodes {
   /** Ephemerals by owner. No set is empty. */
   readonly ephemerals = new LongMap<RefSet>();
   ephemeralCount = 0;
+  /** The total length of the ephemerals' paths. */
+  ephemeralPathBytes = 0;
+  /** An upper bound on the length of an ephemeral's path; reset when no ephemeral is left. */
+  ephemeralPathBytesMax = 0;
   readonly #extendedTypes: boolean;
+  readonly #pathBytesOf: (ref: number) => number;
 
-  constructor(extendedTypes: boolean) {
+  constructor(extendedTypes: boolean, pathBytesOf: (ref: number) => number) {
+    this.#pathBytesOf = pathBytesOf;
     this.#extendedTypes = extendedTypes;
   }
 
@@ -28,11 +34,12 @@ export class OwnedNodes {
     else if (kind === NodeKind.EPHEMERAL) this.#addEphemeral(ref, ownerHi, ownerLo);
   }
 
-  remove(ref: number, ownerHi: number, ownerLo: number): void {
+  /** `record` is the znode's current ref, if compaction has just moved it from `ref`. */
+  remove(ref: number, ownerHi: number, ownerLo: number, record = ref): void {
     const kind = nodeKind(ownerHi, ownerLo, this.#extendedTypes);
     if (kind === NodeKind.CONTAINER) this.containers.remove(ref);
     else if (kind === NodeKind.TTL) this.ttls.remove(ref);
-    else if (kind === NodeKind.EPHEMERAL) this.#removeEphemeral(ref, ownerHi, ownerLo);
+    else if (kind === NodeKind.EPHEMERAL) this.#removeEphemeral(ref, ownerHi, ownerLo, record);
   }
 
   /** Empties all indexes. */
@@ -41,6 +48,8 @@ export class OwnedNodes {
     this.ttls.clear();
     this.ephemerals.clear();
     this.ephemeralCount = 0;
+    this.ephemeralPathBytes = 0;
+    this.ephemeralPathBytesMax = 0;
   }
 
   #addEphemeral(ref: number, ownerHi: number, ownerLo: number): void {
@@ -49,12 +58,17 @@ export class OwnedNodes {
     if (known === undefined) this.ephemerals.put(ownerHi, ownerLo, refs);
     refs.add(ref);
     this.ephemeralCount++;
+    const bytes = this.#pathBytesOf(ref);
+    this.ephemeralPathBytes += bytes;
+    this.ephemeralPathBytesMax = Math.max(this.ephemeralPathBytesMax, bytes);
   }
 
-  #removeEphemeral(ref: number, ownerHi: number, ownerLo: number): void {
+  #removeEphemeral(ref: number, ownerHi: number, ownerLo: number, record: number): void {
     const refs = this.ephemerals.get(ownerHi, ownerLo);
-    if (refs?.has(ref) === true) this.ephemeralCount--;
-    refs?.remove(ref);
-    if (refs?.size === 0) this.ephemerals.remove(ownerHi, ownerLo);
+    if (refs?.has(ref) !== true) return;
+    this.ephemeralPathBytes -= this.#pathBytesOf(record);
+    if (--this.ephemeralCount === 0) this.ephemeralPathBytesMax = 0;
+    refs.remove(ref);
+    if (refs.size === 0) this.ephemerals.remove(ownerHi, ownerLo);
   }
 }

@@ -128,10 +128,11 @@ export class ZnodeRecords implements PathHolder {
     return unitsFor(HEADER_BYTES + this.#pathInlineBytes(ref) + inlineBytes) * UNIT_BYTES;
   }
 
-  /** Returns the size of the block plus any data stored outside it. */
+  /** Returns the size of the block plus any path or data stored outside it. */
   heldBytes(ref: number): number {
     const length = this.#dataLength(ref);
-    return this.blockBytes(ref) + (length > this.#capacity(ref) ? length : 0);
+    const pathBytes = this.#pathField(ref) === LONG_PATH ? this.pathBytes(ref) : 0;
+    return this.blockBytes(ref) + pathBytes + (length > this.#capacity(ref) ? length : 0);
   }
 
   // Lifecycle.

@@ -182,7 +182,8 @@ describe('full memory', () => {
 
   it('refuses only writes that add data, and recovers automatically after deletes', () => {
     const fixture = filled();
-    assert.ok(Math.abs(fixture.server.headroom.memory.usedBytes - capacityOf(LIMIT)) < 40_000);
+    // Memory grows by one chunk of packed values at a time.
+    assert.ok(Math.abs(fixture.server.headroom.memory.usedBytes - capacityOf(LIMIT)) < 150_000);
     const accepted = WRITES.filter(([, op]) => filled().ask(op) !== REFUSED).map(([name]) => name);
     const growing = WRITES.slice(0, 7).map(([name]) => name);
     assert.deepEqual(accepted, WRITES.map(([name]) => name).slice(growing.length));
