@@ -90,6 +90,31 @@ describe('a leader whose name the others cannot resolve', { concurrency: 1 }, ()
       await assertWorks(ensemble);
     });
   });
+
+  it('is reached by members with larger IDs, which dialed it by name', async () => {
+    const hostsOf = (sid: number) => [`member-${sid}.test`];
+    await TestEnsemble.run({ kinds: ZABRA, hostsOf }, async (ensemble) => {
+      const file = join(ensemble.directory, 'names');
+      writeNames(file, Object.fromEntries([1, 2, 3].map((sid) => [hostsOf(sid), '127.0.0.1'])));
+      for (const server of ensemble.servers) Object.assign(server.environment, namedBy(file));
+      const [one, two, three] = ensemble.servers;
+      assert.ok(one !== undefined && two !== undefined && three !== undefined);
+      for (const server of [one, three]) server.start();
+      for (const server of [one, three]) await server.waitUntilServing(20_000);
+      two.start();
+      await two.waitUntilServing(20_000);
+      // Server 2 misses a write, so that server 1 wins the next election.
+      two.freeze(true);
+      await waitFor('the leader to drop server 2', 30_000, async () => {
+        return /zk_learners\t1\n/.test((await askWord(three.clientPort, 'mntr')) ?? '');
+      });
+      await (await connect(`127.0.0.1:${three.clientPort}`)).close();
+      writeNames(file, {});
+      await three.end('SIGKILL');
+      two.freeze(false);
+      assert.equal(await ensemble.leader(20_000), one);
+    });
+  });
 });
 
 describe('members without DNS', { concurrency: 1 }, () => {

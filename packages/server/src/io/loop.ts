@@ -126,9 +126,9 @@ export class Loop implements NetworkEvents {
     return this.#machine.onClientOpen(remoteHost, remotePort, proven);
   }
 
-  onDialed(connection: Connection): void {
+  onDialed(connection: Connection, address?: string): void {
     this.#openTurn();
-    this.#machine.onDialed(connection.output.id);
+    this.#machine.onDialed(connection.output.id, address);
     // Output that was written while connecting is sent in this turn.
     this.#machine.ready.touch(connection.output);
   }

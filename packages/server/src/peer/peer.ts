@@ -178,8 +178,8 @@ export class Peer {
     return this.#member.gate.onLinkOpen(kind, remote);
   }
 
-  onDialed(id: number): void {
-    this.#member?.gate.onDialed(id);
+  onDialed(id: number, address?: string): void {
+    this.#member?.gate.onDialed(id, address);
   }
 
   onLinkBytes(id: number, buffer: Uint8Array, start: number, end: number): void {

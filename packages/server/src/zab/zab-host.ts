@@ -67,6 +67,8 @@ export interface PacketLink {
 export interface ElectionLink {
   readonly id: number;
   readonly remote: string;
+  /** For an outgoing connection, the IP address that the host name in `remote` resolved to. */
+  readonly dialedAddress?: string | undefined;
   /** Appends a copy of the bytes to this turn's output, which is sent in one write. */
   write(buffer: Uint8Array, start: number, end: number): void;
   readonly unsentBytes: number;

@@ -44,7 +44,7 @@ export interface NetworkEvents extends ConnectionEvents {
     remotePort: number,
     proven: readonly Id[] | null,
   ): Output;
-  onDialed(connection: Connection): void;
+  onDialed(connection: Connection, address?: string): void;
   onListening(kind: ListenKind, host: string, port: number): void;
   onListenFailed(kind: ListenKind, host: string, port: number, reason: string): void;
   log(level: LogLevel, source: string, message: string): void;
@@ -249,7 +249,7 @@ export class Network {
 
   #onConnected(connection: Connection, socket: net.Socket, readsShared: boolean): void {
     connection.attach(socket, readsShared);
-    this.#events.onDialed(connection);
+    this.#events.onDialed(connection, socket.remoteAddress);
   }
 }
 

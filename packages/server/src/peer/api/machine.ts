@@ -30,7 +30,8 @@ export interface Machine {
   /** Called exactly once for each connection, whichever side closed it. */
   onClientClosed(id: number, reason: string): void;
   onLinkOpen(kind: LinkKind, remoteHost: string, remotePort: number): Output;
-  onDialed(id: number): void;
+  /** `address` is the IP address that was reached, if the driver resolves host names. */
+  onDialed(id: number, address?: string): void;
   onLinkBytes(id: number, buffer: Uint8Array, start: number, end: number): void;
   /** Called exactly once for each link and dial, even a failed one, whichever side closed it. */
   onLinkClosed(id: number, reason: string): void;

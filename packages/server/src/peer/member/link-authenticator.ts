@@ -117,11 +117,14 @@ export class LinkAuthenticator implements LinkGate {
   }
 
   /** An outgoing connection was established. */
-  onDialed(id: number): void {
+  onDialed(id: number, address?: string): void {
     const link = this.#links.find(id);
     if (link === undefined) return;
     const isElection = link instanceof MeshLink;
-    if (isElection) this.#mesh.onDialed(link);
+    if (isElection) {
+      link.dialedAddress = address;
+      this.#mesh.onDialed(link);
+    }
     if (link.output.destroy) return;
     const exchange = this.#beginAt(link);
     if (exchange !== null) this.#wait(link, true, exchange, NO_BYTES);

@@ -120,6 +120,7 @@ export interface MeshLinkOwner {
 }
 
 export class MeshLink extends PeerLink implements ElectionLink {
+  dialedAddress: string | undefined;
   readonly #owner: MeshLinkOwner;
 
   constructor(owner: MeshLinkOwner, host: LinkHost, id: number, remote: string) {

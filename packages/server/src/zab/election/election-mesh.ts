@@ -122,8 +122,9 @@ export class ElectionMesh implements ElectionPeerOwner {
 
   /** Returns the host that a member's votes come from, or null if it is not connected. */
   hostOf(sid: number): string | null {
-    const remote = this.#peers.get(sid)?.link?.remote;
-    return remote === undefined ? null : (parseHostPort(remote)?.host ?? null);
+    const link = this.#peers.get(sid)?.link ?? null;
+    if (link === null) return null;
+    return link.dialedAddress ?? parseHostPort(link.remote)?.host ?? null;
   }
 
   /** Sends a vote, replacing one that is still queued. Dials if there is no connection. */
