@@ -30,12 +30,17 @@ function skip(): boolean {
   return true;
 }
 
+function declareWork({ database, sessionHi, sessionLo }: PrepareContext | ApplyContext): void {
+  const { bulk, tree } = database;
+  bulk.beforeChanges(SESSION_WORK + tree.ephemeralCount(sessionHi, sessionLo));
+  bulk.beforeBytes(tree.ephemeralPathBytes(sessionHi, sessionLo));
+}
+
 function prepare(p: PrepareContext): number {
   const { bulk, tree } = p.database;
   const committed = tree.ephemeralCount(p.sessionHi, p.sessionLo);
-  bulk.beforeChanges(SESSION_WORK + committed);
   const pathBytes = tree.ephemeralPathBytes(p.sessionHi, p.sessionLo);
-  if (pathBytes > RECORDED_PATH_BYTES_MAX) bulk.beforeBytes(pathBytes);
+  declareWork(p);
   if (committed > RECORDED_EPHEMERALS_MAX || pathBytes > RECORDED_PATH_BYTES_MAX) {
     return prepareLarge(p);
   }
@@ -103,9 +108,7 @@ class PathList {
 
 function apply(a: ApplyContext): number {
   const { database, sessionHi, sessionLo } = a;
-  database.bulk.beforeChanges(SESSION_WORK + database.tree.ephemeralCount(sessionHi, sessionLo));
-  const pathBytes = database.tree.ephemeralPathBytes(sessionHi, sessionLo);
-  if (pathBytes > RECORDED_PATH_BYTES_MAX) database.bulk.beforeBytes(pathBytes);
+  declareWork(a);
   const { paths } = readCloseSessionTxn(a.reader);
   if (a.reader.failed) return ErrorCode.MARSHALLINGERROR;
   database.sessions.remove(sessionHi, sessionLo);

@@ -57,3 +57,15 @@ it('sets memory aside for closing sessions only if their ephemerals can have man
   fixture.delete('/e0');
   assert.equal(closingBytesOf(database), 99 * 400 + 2 * (9 * '/e1'.length + 90 * '/e10'.length));
 });
+
+it('counts long paths when a session with many ephemerals closes', () => {
+  const fixture = new StateFixture();
+  for (let n = 0; n < 2500; n++) {
+    const parent = fixture.create(`/${n}`.padEnd(1998, 'x'));
+    fixture.create(`${parent}/e`, { flags: CreateMode.EPHEMERAL });
+  }
+  const request = fixture.request(OpCode.closeSession, () => undefined);
+  assert.equal(hiddenBytesOf(fixture.state.database, request), 2500 * (400 + 2 * 2000));
+  fixture.delete(`${'/0'.padEnd(1998, 'x')}/e`);
+  assert.equal(hiddenBytesOf(fixture.state.database, request), 2499 * (400 + 2 * 2000));
+});

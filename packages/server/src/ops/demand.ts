@@ -19,7 +19,6 @@ import {
 import { BLOCK_DATA_BYTES_MAX } from '../tree/record-layout.ts';
 import { skipAcl } from './acl-memo.ts';
 import { AclWeight } from './acl-weight.ts';
-import { RECORDED_EPHEMERALS_MAX } from './close-session.ts';
 import type { Database } from './database.ts';
 import type { PendingChanges } from './pending-changes.ts';
 import type { OpRequest } from './request.ts';
@@ -130,12 +129,9 @@ export function hiddenBytesOf(database: Database, request: OpRequest): number {
   return partBytes + 2 * txnBytesMax + count * PENDING_ZNODE_BYTES;
 }
 
-function sessionBytesOf({ tree, options }: Database, { sessionHi, sessionLo }: OpRequest): number {
+function sessionBytesOf({ tree }: Database, { sessionHi, sessionLo }: OpRequest): number {
   const count = tree.ephemeralCount(sessionHi, sessionLo);
-  const { txnBytesMax = JUTE_BYTES_MAX_DEFAULT } = options;
-  const pathBytes =
-    count > RECORDED_EPHEMERALS_MAX ? txnBytesMax : tree.ephemeralPathBytes(sessionHi, sessionLo);
-  return 2 * pathBytes + count * PENDING_ZNODE_BYTES;
+  return 2 * tree.ephemeralPathBytes(sessionHi, sessionLo) + count * PENDING_ZNODE_BYTES;
 }
 
 /** Returns the memory needed to close one large session: a pending znode per ephemeral's parent. */

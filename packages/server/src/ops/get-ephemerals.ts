@@ -11,6 +11,9 @@ import type { ReadOperation } from './operation.ts';
 import type { ReadContext } from './read-context.ts';
 
 const SPACE = 0x20;
+/** Each path is decoded, whether or not it matches. That costs as much as visiting a few znodes. */
+const VISITS_PER_PATH = 4;
+const PATH_BYTES_PER_VISIT = 128;
 
 function read(c: ReadContext, w: JuteWriter): number {
   const prefix = c.reader.string() ?? '';
@@ -19,8 +22,11 @@ function read(c: ReadContext, w: JuteWriter): number {
   const wantsAll = bare === '' || bare === ROOT_PATH;
   const countOffset = w.reserve(4);
   let count = 0;
-  c.willVisit(c.database.tree.ephemeralCount(c.request.sessionHi, c.request.sessionLo));
-  for (const path of c.database.tree.ephemeralsOf(c.request.sessionHi, c.request.sessionLo)) {
+  const { tree } = c.database;
+  const { sessionHi, sessionLo } = c.request;
+  c.willVisit(tree.ephemeralCount(sessionHi, sessionLo) * VISITS_PER_PATH);
+  c.willVisit(Math.floor(tree.ephemeralPathBytes(sessionHi, sessionLo) / PATH_BYTES_PER_VISIT));
+  for (const path of tree.ephemeralsOf(sessionHi, sessionLo)) {
     if (!wantsAll && !path.startsWith(prefix)) continue;
     w.string(path);
     count++;

@@ -12,6 +12,7 @@
  * - The predicted digest is valid only while writes are pending.
  */
 
+import { StringMap } from '../tree/string-map.ts';
 import { parentPath } from '@zabra/protocol';
 import type { DataTree } from '../tree/data-tree.ts';
 import { CRC_UNKNOWN, TreeDigest } from '../tree/digest.ts';
@@ -41,7 +42,7 @@ export class PendingChanges {
   readonly usage: PendingUsage;
   readonly #holder: TreeHolder;
   readonly #digestEnabled: boolean;
-  readonly #nodes = new Map<string, PendingNode>();
+  readonly #nodes = new StringMap<PendingNode>();
   /** The pending nodes that will exist and have an owner: ephemerals, containers and the like. */
   readonly #owned = new Set<PendingNode>();
   /** Sessions whose committed ephemerals are deleted at `zxid`, with no record per ephemeral. */

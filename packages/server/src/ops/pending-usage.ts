@@ -4,6 +4,8 @@
  * removed in the meantime.
  */
 
+import { StringMap } from '../tree/string-map.ts';
+
 /** A znode count and a data size. Both may be negative in a change. */
 export interface Usage {
   count: number;
@@ -32,7 +34,7 @@ export class PendingUsage {
   #changes: Change[] = [];
   #head = 0;
   /** Invariant: the sums of the changes from `#head` on, if `#generation` is that of the index. */
-  readonly #sums = new Map<string, Usage>();
+  readonly #sums = new StringMap<Usage>();
   #generation = -1;
 
   constructor(index: QuotaIndex) {

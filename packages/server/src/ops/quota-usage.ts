@@ -6,6 +6,7 @@
  * quotas are nested, only the innermost quota applies.
  */
 
+import { StringMap } from '../tree/string-map.ts';
 import { baseName, JuteWriter, parentPath, QUOTA_PATH, utf8Encode } from '@zabra/protocol';
 import type { DataTree } from '../tree/data-tree.ts';
 import type { BulkWork } from './bulk-work.ts';
@@ -27,7 +28,7 @@ export class QuotaUsage implements QuotaIndex {
   generation = 0;
   readonly #holder: QuotaHolder;
   /** Paths that have a limits znode; never the root. */
-  readonly #paths = new Set<string>();
+  readonly #paths = new StringMap<string>();
   /** All path lengths ever in `#paths`. Avoids hashing every ancestor, which is quadratic. */
   readonly #lengths = new Set<number>();
   /** Null until a quota has been set, so that servers without quotas have no overhead. */
@@ -48,8 +49,8 @@ export class QuotaUsage implements QuotaIndex {
     return !this.isIdle || this.#holder.options.enforceQuota;
   }
 
-  get paths(): ReadonlySet<string> {
-    return this.#paths;
+  get paths(): Iterable<string> {
+    return this.#paths.values();
   }
 
   /** The committed limits and usage of a quota; null when one of its two znodes is missing. */
@@ -97,7 +98,7 @@ export class QuotaUsage implements QuotaIndex {
   }
 
   #track(quoted: string): void {
-    this.#paths.add(quoted);
+    this.#paths.set(quoted, quoted);
     this.#lengths.add(quoted.length);
   }
 

@@ -10,6 +10,7 @@
  * Invariant: each entry in `#ids` maps to exactly one ACL that is in use. No ACL has the id 0.
  */
 
+import { StringMap } from './string-map.ts';
 import { type Acl, assert, OPEN_ACL_UNSAFE } from '@zabra/protocol';
 
 /** The id of the built-in znodes' open ACL, which is never in a snapshot's ACL table. */
@@ -17,7 +18,7 @@ export const ACL_ID_OPEN = -1;
 
 export class AclTable {
   /** Maps a list's key to its id. */
-  readonly #ids = new Map<string, number>();
+  readonly #ids = new StringMap<number>();
   /** Lists by id; undefined for a free slot, or for a list missing from a damaged snapshot. */
   readonly #acls: (readonly Acl[] | undefined)[] = [undefined];
   /** Reference counts by id. */

@@ -273,11 +273,7 @@ export class DataTree {
   }
 
   ephemeralPathBytes(ownerHi: number, ownerLo: number): number {
-    let bytes = 0;
-    this.#owned.ephemerals.get(ownerHi, ownerLo)?.forEach((ref) => {
-      bytes += this.nodes.pathLength(ref);
-    });
-    return bytes;
+    return this.#owned.ephemerals.get(ownerHi, ownerLo)?.pathBytes ?? 0;
   }
 
   /** An upper bound on the total path length of any `count` ephemerals. */

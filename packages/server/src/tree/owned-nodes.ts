@@ -9,11 +9,16 @@ import { LongMap } from './long-map.ts';
 import { NodeKind, nodeKind } from './owner.ts';
 import { RefSet } from './ref-set.ts';
 
+class SessionEphemerals extends RefSet {
+  /** The total length of their paths. */
+  pathBytes = 0;
+}
+
 export class OwnedNodes {
   readonly containers = new RefSet();
   readonly ttls = new RefSet();
   /** Ephemerals by owner. No set is empty. */
-  readonly ephemerals = new LongMap<RefSet>();
+  readonly ephemerals = new LongMap<SessionEphemerals>();
   ephemeralCount = 0;
   /** The total length of the ephemerals' paths. */
   ephemeralPathBytes = 0;
@@ -54,11 +59,12 @@ export class OwnedNodes {
 
   #addEphemeral(ref: number, ownerHi: number, ownerLo: number): void {
     const known = this.ephemerals.get(ownerHi, ownerLo);
-    const refs = known ?? new RefSet();
+    const refs = known ?? new SessionEphemerals();
     if (known === undefined) this.ephemerals.put(ownerHi, ownerLo, refs);
     refs.add(ref);
     this.ephemeralCount++;
     const bytes = this.#pathBytesOf(ref);
+    refs.pathBytes += bytes;
     this.ephemeralPathBytes += bytes;
     this.ephemeralPathBytesMax = Math.max(this.ephemeralPathBytesMax, bytes);
   }
@@ -66,7 +72,9 @@ export class OwnedNodes {
   #removeEphemeral(ref: number, ownerHi: number, ownerLo: number, record: number): void {
     const refs = this.ephemerals.get(ownerHi, ownerLo);
     if (refs?.has(ref) !== true) return;
-    this.ephemeralPathBytes -= this.#pathBytesOf(record);
+    const bytes = this.#pathBytesOf(record);
+    refs.pathBytes -= bytes;
+    this.ephemeralPathBytes -= bytes;
     if (--this.ephemeralCount === 0) this.ephemeralPathBytesMax = 0;
     refs.remove(ref);
     if (refs.size === 0) this.ephemerals.remove(ownerHi, ownerLo);

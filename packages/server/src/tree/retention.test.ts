@@ -151,3 +151,16 @@ test('Copies retained for a reader are freed in a few turns, and do not slow chi
   for (let turn = 0; turn < 2; turn++) tree.nodes.retention.reclaim();
   assert.equal(tree.nodes.retention.retiredCount, 0);
 });
+
+test('The long paths of deleted znodes count toward the retention limit', () => {
+  const [first, second] = ['/a'.padEnd(70_000, 'x'), '/b'.padEnd(70_000, 'x')];
+  const tree = newTree(first, second);
+  const { retention } = tree.nodes;
+  retention.bytesMax = 100_000;
+  tree.openReader();
+  tree.deleteNode(first, 2);
+  assert.ok(retention.retiredCount > 0);
+  tree.deleteNode(second, 3);
+  retention.reclaim();
+  assert.equal(retention.retiredCount, 0);
+});

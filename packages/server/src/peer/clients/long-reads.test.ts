@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ErrorCode, OpCode, writeAclVector } from '@zabra/protocol';
+import { CreateMode, ErrorCode, OpCode, writeAclVector } from '@zabra/protocol';
 import type { FixtureClient } from '../fixture-client.test-kit.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
 
@@ -41,6 +41,21 @@ describe('slow reads', () => {
     fixture.run();
     assert.deepEqual(client.xids(), [1, 2]);
     for (let xid = 10; xid < 20; xid++) client.getData(xid, '/a');
+    fixture.turn();
+    assert.ok(client.xids().length <= 2);
+    fixture.run();
+    assert.equal(client.xids().at(-1), 19);
+  });
+
+  it('include a getEphemerals that scans long paths and returns none', () => {
+    const fixture = new ServerFixture();
+    const client = fixture.client();
+    client.create(1, '/'.padEnd(300_000, 'x'), null, CreateMode.EPHEMERAL);
+    fixture.run();
+    assert.deepEqual(client.xids(), [1]);
+    for (let xid = 10; xid < 20; xid++) {
+      client.request(xid, OpCode.getEphemerals, (w) => w.string('/none'));
+    }
     fixture.turn();
     assert.ok(client.xids().length <= 2);
     fixture.run();
