@@ -1,7 +1,7 @@
 /**
  * Decides when to return freed memory to the operating system (to "trim"). A trim blocks the event
- * loop, so each one is followed by a pause in proportion to its duration. The pause ends early if
- * the process keeps growing near its memory limit, because the process could otherwise be killed.
+ * loop, so the longer a trim takes, the longer the next one is delayed. The delay ends early if the
+ * process keeps growing near its memory limit, because the process could otherwise be killed.
  *
  * All sizes are resident sizes, as fractions of the memory limit.
  */

@@ -9,8 +9,8 @@
  *   old data win an election. It uses E, the epoch of the server's last transaction.
  *
  * Using E is safe even if the lost `currentEpoch` was E + 1, because every server in epoch E + 1
- * has all of this server's transactions. If the lost value may have been higher than E + 1, there
- * is no safe replacement, and this module returns an error.
+ * has all of this server's transactions. If `acceptedEpoch` may be above E + 1, the lost value may
+ * have been too. There is then no safe replacement, and this module returns an error.
  */
 
 import { assert, EPOCH_MAX, epochOf, utf8Decode } from '@zabra/protocol';

@@ -6,7 +6,8 @@
  * The leader uses the log files only when all of these are true:
  * - Zabra, not Apache ZooKeeper, wrote the first file that the learner needs.
  * - No transactions are missing between that file and the end of the log (see `watermark`).
- * - Sending the log to a learner is cheaper than sending a snapshot.
+ * - Sending the log is cheaper than sending a snapshot, or the leader's disk is filling up (the
+ *   learner then probably has no space for a snapshot).
  *
  * To compare the costs, the leader adds up the sizes of the log files that the learner needs,
  * including padding but leaving out the first file. The log counts as cheaper if this sum is at

@@ -1,7 +1,8 @@
 /**
- * Reads and writes the marker files that tell a starting server not to trust its data. For example,
- * a server that has lost its transaction log would otherwise mistake its last snapshot for the
- * latest state. The markers are in the snapshot directory, so they survive the loss of dataLogDir.
+ * Reads and writes the marker files that let a starting server detect lost or invalid data. For
+ * example, a server that has lost its transaction log would otherwise mistake its last snapshot for
+ * the latest state. The markers are in the snapshot directory, so they survive the loss of
+ * dataLogDir.
  *
  * - `zabra.newest-log` detects a missing log file on an ensemble member. It holds the first zxid of
  *   the newest log file, in the format of `side-record.ts`.

@@ -1,6 +1,6 @@
 /**
  * SnapshotJob: writes one snapshot to a temporary file, and then renames the file. If the snapshot
- * was received from the leader, it also replaces all existing log files and snapshots
+ * was received from the leader, that snapshot replaces all existing log files and snapshots
  * (quorum-protocol.md 22, "old log files precede a received snapshot").
  *
  * To make the replacement atomic, the server first records its plan in the file `zabra.intent`.

@@ -1,10 +1,10 @@
 /**
  * Decides when to roll the transaction log and take a snapshot (storage-and-config.md 4.4). A
- * snapshot is due when the log has grown by `snapCount` entries or by a configured number of bytes.
- *
- * Snapshots of a large tree are expensive, so reaching `snapCount` is not always enough. The log
- * must also have grown by as many bytes as the last snapshot contains, or by `snapCountMax`
- * entries.
+ * snapshot is due when the log has grown by any of these amounts:
+ * - `snapCount` entries, provided that the new entries together are larger than the last snapshot.
+ *   This makes the expensive snapshots of a large tree less frequent.
+ * - `snapCountMax` entries (but at least `snapCount`), regardless of their size.
+ * - `snapSizeLimitBytes` bytes.
  *
  * Each threshold is reduced at random by up to 50%, so that the members of an ensemble do not all
  * write snapshots at once.

@@ -3,8 +3,9 @@
  * (`peer`) accesses the disk only through this class.
  *
  * At startup:
- * 1. Call `recover`, then call `step` until it returns `done`. The result `more` asks for another
- *    call in the next event loop turn, and `wait` for one after a disk request has completed.
+ * 1. Call `recover`, then call `step` until it returns `done`. If it returns `more`, call it again
+ *    in the next event loop turn. If it returns `wait`, call it again after a disk request
+ *    completes.
  * 2. If `wantsSnapshot` is set, as it is for an empty directory, call `startSnapshot`. The server
  *    must have a snapshot before it acknowledges anything.
  *

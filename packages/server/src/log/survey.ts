@@ -58,7 +58,8 @@ export function whyMixedUp({ logNames, snapNames }: Survey): string | null {
   const snapshot = logNames.find(isSnapshotName);
   if (snapshot !== undefined) return `The snapshot "${snapshot}" is misplaced in dataLogDir`;
   const segment = snapNames.find(isSegmentName);
-  return segment === undefined ? null : `The snapshot directory holds the log "${segment}"`;
+  if (segment === undefined) return null;
+  return `The snapshot directory holds the log "${segment}", which belongs in dataLogDir`;
 }
 
 /** Returns an error message if the log directory is empty or an outdated copy, or null. */

@@ -33,8 +33,9 @@
  *   long   digest          the expected tree digest after that transaction
  *
  * Apache ZooKeeper does not update the watermark, so Zabra ignores the file if Apache has since
- * changed the log. Apache starts a new log file before it appends, and raises acceptedEpoch before
- * it truncates. Either way, the files on disk no longer match what the watermark has recorded.
+ * changed the log. Zabra can detect such a change because Apache starts a new log file before it
+ * appends, and raises acceptedEpoch before it truncates. Either way, the files on disk no longer
+ * match the watermark.
  */
 
 import { EMPTY_BYTES, type JuteReader, ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

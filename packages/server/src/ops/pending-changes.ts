@@ -8,7 +8,8 @@
  * used to drop them once their writes are applied.
  *
  * Invariants:
- * - Every record in the map is also in the queue. Exactly these records have `held` set.
+ * - Every record in the map is also in the queue. A record has `held` set if and only if it is in
+ *   the map.
  * - The predicted digest is valid only while writes are pending.
  */
 

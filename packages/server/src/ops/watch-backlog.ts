@@ -5,8 +5,9 @@
  *
  * The server must deliver all of a connection's pending events (`catchUp`) at two points:
  * - Before it sends a reply, so that the client sees events and replies in the correct order.
- * - Before it changes the connection's watches or identities. Both are looked up only on delivery,
- *   and a queued change must not refer to a watch that has been removed.
+ * - Before it changes the connection's watches or identities. They are looked up when an event is
+ *   delivered, so changing them first would affect the pending events. Also, a queued change must
+ *   not refer to a watch that has been removed.
  */
 
 import type { Acl } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * Detects when the web console would restore a persistent znode's data into a container or TTL
- * znode that has replaced it. The server deletes such znodes automatically, so the data could be
+ * Detects that a persistent znode has been replaced by a container or TTL znode. The server deletes
+ * containers and TTL znodes automatically, so data that the web console restores into one could be
  * lost again. The znode's type is read from snapshots and transaction logs, because the client
  * protocol does not reveal it.
  */

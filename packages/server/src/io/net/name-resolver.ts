@@ -5,8 +5,8 @@
  * come first, as in Java.
  *
  * An election must not depend on DNS, so the last known addresses are used when a lookup fails or
- * is slow. If a slow lookup completes later, the next caller uses the result. If DNS reports that
- * the name does not exist, the last known addresses are not used, because they may now belong to
+ * is slow. If a slow lookup completes later, the next caller uses the result. However, there is no
+ * fallback if DNS reports that the name does not exist, because the old addresses may now belong to
  * another host.
  */
 

@@ -173,8 +173,8 @@ export class Network {
       ),
     );
     if (isLinkKind(kind) && isHiddenByLoopback(host, at.address)) {
-      const remedy = 'Correct its entry in /etc/hosts, or set quorumListenOnAllIPs=true';
-      const what = `"${host}" is ${at.address} on this machine, which other machines cannot reach`;
+      const remedy = 'Correct the address in /etc/hosts, or set quorumListenOnAllIPs=true';
+      const what = `"${host}" is ${at.address} on this machine, so other machines cannot connect`;
       this.#events.log('warn', 'QuorumPeer', `${what}. ${remedy}`);
     }
     this.#events.onListening(kind, host, at.port);

@@ -1,8 +1,8 @@
 /**
  * Optionally logs each client connection and four-letter word in the format of ZooKeeper 3.4, so
  * that the server's output matches the Kubernetes ZooKeeper tutorial. The option is off by default,
- * because frequent health probes would fill the log. Four-letter words are then logged only at
- * DEBUG level.
+ * because frequent health probes would fill the log. When it is off, four-letter words are logged
+ * only at DEBUG level.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

@@ -6,9 +6,9 @@
  * starves. Then it releases requests from the sessions that have queued the fewest bytes, as long
  * as these requests together are no larger than that oldest request.
  *
- * Once `peek` has returned a request, that request stays at the head of the queue. A large write
- * must wait for the writes in flight to finish, and could wait forever if small writes kept
- * overtaking it.
+ * Once `peek` has returned a request, that request stays at the head of the queue. Otherwise, small
+ * writes could keep overtaking a large write that is waiting for the writes in flight to finish,
+ * and the large write would never start.
  */
 
 interface OfSession {

@@ -7,7 +7,8 @@
  * - A connection is closed if its client may have moved to another server. Otherwise, requests that
  *   the client has abandoned could still be executed.
  * - After a leader crashes, replies and watch events are held back until the new leader has
- *   committed the transactions that caused them, because it might discard those transactions.
+ *   committed the transactions that caused them, because the new leader might discard those
+ *   transactions instead.
  */
 
 import { epochOf, OpCode } from '@zabra/protocol';

@@ -1,7 +1,9 @@
 /**
  * Limits the total memory that large requests use (ADR 33). A request counts towards the limit from
  * the arrival of its first bytes until it is answered. The server reserves memory for the whole
- * frame of a large request before it reads the rest of that request.
+ * frame of a large request before it reads the rest of that request. If the frame is still
+ * incomplete after one second, it stops counting until it is complete, so that slow senders cannot
+ * block other clients.
  */
 
 import type { ClientConnection } from './client-connection.ts';
