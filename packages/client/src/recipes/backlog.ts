@@ -1,8 +1,8 @@
 /**
  * Backlog caches the sorted item names of a queue, so that a consumer does not have to list a long
- * queue again for every item. Items are sequential znodes, and their parent's Stat reveals how many
- * children have been created, which is also the next sequence number. Backlog can therefore predict
- * the names of new items and look them up directly.
+ * queue again for every item. Items are sequential znodes, and the next sequence number can be
+ * computed from their parent's Stat. Backlog can therefore predict the names of new items and look
+ * them up directly.
  */
 
 import type { DataResult, ZooKeeperClient } from '../client/client.ts';

@@ -5,8 +5,9 @@
  * - A frame that arrives in one chunk is not copied. A split frame is collected in a buffer.
  * - The reader never overwrites a buffer that it has passed to the sink.
  * - A paused reader buffers all input, so the caller should pause the socket too.
- * - A four-letter word such as `ruok` always reads as an invalid length (client-protocol.md 1). The
- *   reader reports invalid lengths to the sink, so that the sink can recognize these commands.
+ * - A client may send a four-letter word such as `ruok` instead of a frame (client-protocol.md 1).
+ *   Its four bytes are never a valid length. The reader reports invalid lengths to the sink, so
+ *   that the sink can recognize these commands.
  *
  * Invariant: between calls, the buffered bytes start at a frame's length field. Unless the reader
  * is paused, the buffer holds less than one complete frame.

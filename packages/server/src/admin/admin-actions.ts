@@ -151,7 +151,7 @@ export class AdminActions {
     this.#nextRestoreMs = nowMs + restoreIntervalMs;
     const load = this.#adapter.beginRestore();
     if (load === null) {
-      const error = 'Cannot restore one member of an ensemble: restore the files of all members';
+      const error = 'Cannot restore one member of an ensemble: restore all members offline';
       return { status: 500, json: { command: 'restore', error } };
     }
     const file = path.join(directory, RESTORED_FILE);

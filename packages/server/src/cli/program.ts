@@ -244,8 +244,8 @@ function addRepairs(program: Command): void {
     )
     .option(
       '--kept <directory>',
-      'Instead of recovering, export the zabra.kept.* files. They hold data that this ' +
-        "server set aside because it conflicted with the leader's data",
+      'Instead of recovering, export old data to <directory>. A server sets data aside (in ' +
+        "zabra.kept.* files) when that data conflicts with the leader's",
     )
     .option(
       '--yes <confirmation>',

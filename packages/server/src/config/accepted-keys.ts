@@ -9,8 +9,9 @@
  * - Where it can be set: only in zoo.cfg (`-`), only as a system property (`.`), or in both (`=`;
  *   the property then has the prefix `zookeeper.`).
  * - How its value is parsed, as a letter from `parse-rules.ts`.
- * - What the server does, and for which value (`*` means any): nothing (`none`), `warn` about a
- *   missing feature, or `refuse` to start because ignoring the key would weaken security.
+ * - The action, followed by the value that triggers it (`*` means any). The action is `none`,
+ *   `warn` (a feature is missing), or `refuse` (startup fails, because ignoring the key would
+ *   weaken security).
  * - Why the key is not used.
  */
 

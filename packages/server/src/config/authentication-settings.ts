@@ -95,7 +95,7 @@ function requiredSchemes(values: ConfigValues, schemes: SchemeOptions): readonly
   if (values.get('sessionRequireClientSASLAuth')) {
     // Any one of the required schemes suffices, so another one would be a way around SASL.
     if ([...required].some((scheme) => scheme !== 'sasl')) {
-      values.warn('Ignoring enforce.auth.schemes: sessionRequireClientSASLAuth=true requires sasl');
+      values.warn('Ignoring enforce.auth.schemes: sessionRequireClientSASLAuth=true overrides it');
     }
     required.clear();
     required.add('sasl');

@@ -151,7 +151,7 @@ function checkMember(values: ConfigValues, myid: number | null, isListed: boolea
   if (!isListed) {
     throw refusal(
       `My id ${myid} is not in the server list: correct the myid file or the list. A server ` +
-        'must be listed in its own configuration, even before it is added or after it is removed',
+        'must be listed in its own configuration, even if it is not currently an ensemble member',
     );
   }
   if (values.get('extendedTypesEnabled') && myid > EXTENDED_SID_MAX) {

@@ -1,7 +1,7 @@
 /**
- * Checks for damaged files, for `zabra doctor`. It covers the files whose damage a server may not
- * notice at startup: old logs, old snapshots, the epoch files, and `zabra.watermark`, which records
- * how far the log was synced.
+ * Checks files for damage that a server may not notice at startup, for `zabra doctor`. It reads old
+ * logs, old snapshots, the epoch files, and `zabra.watermark` (a record of how far the log was
+ * synced).
  *
  * An Apache server can leave incomplete files when it is killed. Those files do not count as
  * damage.

@@ -1,7 +1,7 @@
 /**
- * Finds the "match point" of an epoch: the last transaction from earlier epochs that the epoch's
- * leader kept. `zabra recover --merge` joins the logs of two epochs at this point. Joining earlier
- * would drop committed transactions.
+ * Finds the "match point" of an epoch: the last transaction that the epoch's leader inherited from
+ * earlier epochs. `zabra recover --merge` joins the logs of two epochs at this point. Joining
+ * earlier would drop committed transactions.
  *
  * The highest zxid before the epoch is not always the match point, because a member's log may still
  * hold uncommitted transactions that the new leader discarded. The merge must not restore those.

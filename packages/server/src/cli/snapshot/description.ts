@@ -63,6 +63,6 @@ function describeDirectory(place: string): void {
     const zxids = `from ${hex(firstZxid)} to ${hex(lastZxid)}`;
     say(`You can restore to any zxid ${zxids}, or to any time ${times}`);
   }
-  if (runs.length === 0) say('You can restore only the snapshots: no transactions follow them');
+  if (runs.length === 0) say('You can restore only to a snapshot: there are no later transactions');
   if (damage.length > 0) throw new Error(['Damaged:', ...damage].join('\n  '));
 }

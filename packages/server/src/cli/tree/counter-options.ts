@@ -17,9 +17,9 @@ export function withCounters(command: Command): Command {
     )
     .option(
       '--counter-limit <count>',
-      "Maximum number of temporary children to create in order to advance a target znode's " +
-        'sequence counter. If a counter needs more, the command skips it, ' +
-        'copies everything else and exits with 1',
+      "The command copies a znode's sequence counter by creating and deleting children at the " +
+        'target. If that takes more than <count> children, it skips the counter, copies ' +
+        'everything else and exits with 1',
       parseCount,
       COUNTER_LIMIT_DEFAULT,
     );

@@ -97,6 +97,6 @@ export function refuseErasing(
   if (!losesAcl && !(isBlank && (to.data?.length ?? 0) > 0)) return;
   const harm = losesAcl ? "replace the target's ACL" : "erase the target's data";
   const reason = `the source znode looks empty or incomplete, so moving it would ${harm}`;
-  const remedy = 'To proceed anyway, run "zabra tree cp" with these paths, then move again';
+  const remedy = 'To proceed anyway, run "zabra tree cp" with these paths, then repeat the move';
   throw new Error(`Cannot overwrite "${path}": ${reason}. ${remedy}`);
 }

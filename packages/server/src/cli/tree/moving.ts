@@ -87,7 +87,7 @@ export async function move(
     await copyOnce(source, to, { ...flags, mirror, isMove: true }, progress, say);
     if (flags.dryRun === true) return;
     const isMarked = isResumed || (await mark(from, marker, to, flags));
-    if (!isMarked) say(`Do not interrupt this move: cannot record its progress in "${marker}"\n`);
+    if (!isMarked) say(`Do not interrupt this move: its progress cannot be saved in "${marker}"\n`);
     sinceZxid ??= client.lastZxid;
     // Of two opposite moves, the one that marks its source last sees the other's marker.
     await refuseMovingTarget(to).catch(async (error: unknown) => {

@@ -2,8 +2,8 @@
  * Maps the environment variables of three common ZooKeeper images (Docker's official image,
  * Bitnami's and Confluent's) to lines of zoo.cfg.
  *
- * Several variables can map to the same line, so they have an order of priority. The official
- * image's variables have the lowest priority, because that image always sets them to defaults.
+ * If several variables map to the same line, the official image's variable has the lowest priority.
+ * That image sets its variables to defaults, which would otherwise override the user's values.
  */
 
 import fs from 'node:fs';

@@ -117,8 +117,8 @@ export function ownLine(plan: PodPlan): string {
 function firstMembers(plan: PodPlan): string[] {
   if (plan.memberCount === 0) {
     throw new ConfigError(
-      'Cannot start: this pod has no member list, and Helm says that the ensemble is stopped ' +
-        '(0 replicas). Scale up with "helm upgrade --set replicaCount=N", not "kubectl scale"',
+      'Cannot start: this pod has no member list, and the ensemble is stopped (replicaCount=0). ' +
+        'Scale up with "helm upgrade --set replicaCount=N", not "kubectl scale"',
     );
   }
   const set = plan.memberSet === '' ? podIdentity(plan).set : plan.memberSet;

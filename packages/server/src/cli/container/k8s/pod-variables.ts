@@ -34,8 +34,8 @@ function refuseTls(variables: ImageVariables): void {
   for (const name of ['ZOO_TLS_CLIENT_', 'ZOO_TLS_QUORUM_'].flatMap((p) => variables.namesOf(p))) {
     if (name.endsWith('_ENABLE') && variables.isOff(name)) continue;
     throw refusal(
-      `Cannot start: ${name} has no effect in "zabra k8s start". ` +
-        "Remove it, and configure TLS in zoo.cfg or with the chart's tls values",
+      `Cannot start: ${name} has no effect in "zabra k8s start", and ignoring a TLS setting ` +
+        "is unsafe. Remove it, and configure TLS in zoo.cfg or with the chart's tls values",
     );
   }
 }
