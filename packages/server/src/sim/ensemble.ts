@@ -86,7 +86,7 @@ export class SimEnsemble {
   /** The committed configuration, as an operator would read it from /zookeeper/config. */
   #present(): EnsembleConfig {
     const { config } = parseEnsembleText(this.checkers.configurations.latest.text);
-    assert(config !== null, 'A committed configuration can be read');
+    assert(config !== null, 'Cannot parse the committed configuration');
     return config;
   }
 

@@ -129,7 +129,7 @@ export const MUTATIONS: readonly Mutation[] = [
     seeds: SEEDS_QUICK,
   },
   {
-    rule: 'Sequence numbers count creations, not children',
+    rule: 'Sequence numbers count all children ever created, including deleted ones',
     file: 'ops/create.js',
     find: 'sequentialName(path, parent.cversion)',
     replace: 'sequentialName(path, parent.childCount)',

@@ -300,7 +300,7 @@ export class TreeCopy {
     }
     let done = 0;
     await target.raiseCounter(path, count, () => {
-      progress.onWork(() => `Raised the sequence counter of "${path}" by ${done} of ${count}`);
+      progress.onWork(() => `Raising the sequence counter of "${path}": ${done} of ${count} steps`);
       done++;
     });
   }

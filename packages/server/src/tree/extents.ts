@@ -2,9 +2,10 @@
  * Extents: stores paths and znode data that are too long for the allocator of small records
  * (`slabs`). Such a value is called an extent, and records refer to it by its id.
  *
- * An extent above 64 KiB has its own buffer. Smaller ones are packed into shared buffers by size,
- * because the system cannot take back small gaps between buffers (ADR 33). When a packed extent is
- * freed, the last extent of the same size class moves into its place.
+ * An extent above 64 KiB has its own buffer. Smaller ones are packed into shared buffers by size.
+ * With a buffer each, freeing them would leave gaps too small to return to the operating system
+ * (ADR 33). When a packed extent is freed, the last extent of the same size class moves into its
+ * place.
  *
  * Older versions of a znode record are kept for snapshots in progress. Several versions may share
  * one extent, so extents are reference-counted.

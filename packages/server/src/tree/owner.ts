@@ -1,5 +1,5 @@
 /**
- * Determines the kind of a znode from its ephemeralOwner field, in which ZooKeeper encodes the kind
+ * Determines the kind of a znode from its ephemeralOwner field, using ZooKeeper's encoding
  * (storage-and-config.md 6.2). The field holds 0, a session id, or one of two special encodings
  * that no session id can equal.
  *

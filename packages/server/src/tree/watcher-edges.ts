@@ -1,11 +1,12 @@
 /**
- * Stores the watches of one connection in a hash table that is keyed by path. Each entry, called an
- * edge, is a 32-bit reference to a watch in `watch-records.ts`. The table uses linear probing and
- * backward-shift deletion, and grows by 25% at a time.
+ * Stores the watches of one connection in a hash table. The key is the address of the watched
+ * path's record (`watch-records.ts`). Each entry, called an edge, is a 32-bit reference to a watch.
+ * The table uses linear probing and backward-shift deletion, and grows by 25% at a time.
  *
- * Each table salts its hashes differently. Without the salt, inserting keys in the order in which
- * another table stored them would cause long runs of collisions and take quadratic time. Keys can
- * arrive in that order because they are addresses of records, and freed records are reused.
+ * Each table salts its hashes differently. When a connection closes, its records are freed in hash
+ * order, and another connection may then reuse their addresses. Without the salt, that connection
+ * would insert keys already sorted by hash, which causes long runs of collisions and takes
+ * quadratic time.
  *
  * Invariants:
  * - At least a quarter of the slots are empty (0).

@@ -5,7 +5,7 @@
  *
  *   digest    long        the digest of the sender's tree
  *   standing  int         whether the tree matched other servers' digests in earlier checks:
- *                         0 no, 1 unknown, 2 yes; negative if the checks are too old to count
+ *                         0 no, 1 unknown, 2 yes; negative if those checks predate the dispute
  *   copied    zxid, long  the zxid and digest of the snapshot that the sender got from a leader
  *   agreed    zxid, long  the zxid and digest of the tree when it last matched a leader's
  *   opinion   int         whether the tree matches the leader's now: 0 not compared, 1 yes, 2 no

@@ -1,8 +1,8 @@
 /**
- * Limits how many sessions of reconnecting clients this server asks the leader to revalidate at
- * once. Further handshakes wait in a queue. Without the limit, hundreds of handshakes could pile up
- * during a short stall. Each member would then process them as one batch, which would delay other
- * clients' writes.
+ * Limits the number of concurrent session revalidations, which this server requests from the leader
+ * when clients reconnect. Further handshakes wait in a queue. Without the limit, hundreds of
+ * handshakes could pile up during a short stall. Each member would then process them as one batch,
+ * which would delay other clients' writes.
  *
  * Queuing must not cause a session to expire, even if the leader is slow or far away. A handshake
  * therefore bypasses the limit once it has waited for a small fraction of its session timeout.

@@ -1,6 +1,6 @@
 /**
- * Stops a client from retrying forever when it has seen a newer zxid than this standalone server
- * has, for example after the server lost data. The server must refuse such a client, but the client
+ * Prevents endless retries by a client whose last seen zxid is ahead of this standalone server's,
+ * for example because the server lost data. The server must refuse such a client, but the client
  * may have no other server to try. The server therefore reports the session as expired.
  *
  * - If the client's zxid came from a standalone server (epoch 0), the session expires immediately.

@@ -2,10 +2,10 @@
  * Decides when a follower whose disk is nearly full disconnects from the leader to free space. On
  * rejoining, the follower replaces its transaction log with a snapshot from the leader (ADR 33).
  *
- * The follower must not disconnect while it is needed for a quorum. It infers this from how the
- * leader reacts to its report of a full disk: a leader that needs the follower starts refusing
- * writes immediately. The follower therefore disconnects only if writes keep arriving for a while
- * after the report, or if its emergency reserve of disk space is almost used up.
+ * The follower must not disconnect while it is needed for a quorum. If it is needed, the leader
+ * starts refusing writes as soon as the follower reports a full disk. The follower therefore
+ * disconnects only if writes keep arriving for a while after the report, or if its emergency
+ * reserve of disk space is almost used up.
  */
 
 import { Demand } from '../../ops/demand.ts';

@@ -1,9 +1,10 @@
 /**
- * A server that is short of disk space refuses writes, but occasionally forwards one to the leader
- * (ADR 33). This file limits how often.
+ * Limits how often a server that is refusing writes for lack of disk space forwards one to the
+ * leader anyway (ADR 33).
  *
- * A forwarded write advances the zxid even if the leader refuses it, because the refusal is an
- * error transaction. The new zxid allows a new snapshot, which lets autopurge delete old files.
+ * Forwarding helps to free space. Autopurge needs a new snapshot before it can delete old files,
+ * and a new snapshot needs a new zxid. A forwarded write gets a zxid even if the leader refuses it,
+ * because the refusal is logged as an error transaction.
  *
  * Error transactions also use disk space, so at most one write per second is forwarded. The
  * interval grows exponentially if no snapshot follows.

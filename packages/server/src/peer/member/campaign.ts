@@ -160,7 +160,7 @@ export class Campaign implements ElectionHost, MeshHost {
     const { disk, state, stats } = this.#parts.server;
     assert(
       state.lastProcessedZxid === disk.lastLoggedZxid,
-      `Cannot vote: applied zxid ${state.lastProcessedZxid}, but logged ${disk.lastLoggedZxid}`,
+      `Cannot vote: applied zxid ${state.lastProcessedZxid} != logged zxid ${disk.lastLoggedZxid}`,
     );
     stats.lookingCount++;
     this.#lookingSinceMs = this.nowMs();

@@ -3,10 +3,10 @@
  * (quorum-protocol.md 15; ZooKeeper's `processReconfig`). This class changes the member list, the
  * configuration files and /zookeeper/config. It also tells `MemberPorts` to apply new addresses.
  *
- * A server must never forget a configuration that it has acknowledged. It therefore acknowledges
- * nothing while a configuration file is being written (see `hold`). If the server cannot store a
- * proposed configuration, it exits. If it cannot store a committed configuration, it only logs an
- * error, because it can get that configuration again from any other member.
+ * A server must never forget a configuration that it has acknowledged. It therefore delays all
+ * acknowledgements while a configuration file is being written (see `hold`). If the server cannot
+ * store a proposed configuration, it exits. If it cannot store a committed configuration, it only
+ * logs an error, because it can get that configuration again from any other member.
  */
 
 import { utf8Encode } from '@zabra/protocol';

@@ -50,7 +50,7 @@ const ACKNOWLEDGED = 'An acknowledged write is committed at or before the zxid i
 const RESULT = 'Write results match the log';
 const UNSENT = 'A request that was never sent has no effect';
 const READ_ONLY = 'A server in read-only mode takes no writes';
-const LOCAL = 'A local session becomes global only for an ephemeral, and only if allowed';
+const LOCAL = 'A local session becomes global only for an ephemeral create, if upgrading is on';
 
 /** The codes that a client reports for a request that no server answered. */
 const UNANSWERED: readonly number[] = [

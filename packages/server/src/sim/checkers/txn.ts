@@ -66,7 +66,7 @@ export interface Txn {
   readonly bytes: Uint8Array;
 }
 
-const PROPERTY = 'A transaction can be read';
+const PROPERTY = 'Every transaction must be well-formed';
 
 export function sessionKey(hi: number, lo: number): string {
   return `${(hi >>> 0).toString(16)}:${(lo >>> 0).toString(16)}`;

@@ -29,7 +29,7 @@ export class SimClock {
   at(atUs: number, action: () => void): Planned {
     assert(
       Number.isSafeInteger(atUs) && atUs >= this.nowUs,
-      `Cannot schedule an event at ${atUs} us`,
+      `Cannot schedule an event at ${atUs} us: the time is in the past or is not a safe integer`,
     );
     const planned: Planned = { atUs, order: this.#order++, action };
     this.#siftUp(planned);

@@ -1,7 +1,7 @@
 /**
- * Remembers the epoch that each server reported when it last voted for itself in an election
- * (quorum-protocol.md 3.1). An established leader rejects a server that reported a later epoch than
- * the leader's own, because that server's data must come from another ensemble.
+ * Remembers the currentEpoch that each server reported when it last voted for itself
+ * (quorum-protocol.md 3.1). An established leader rejects a server whose currentEpoch is later than
+ * its own, because that server's data must come from another ensemble.
  */
 
 import { ServerState } from '@zabra/protocol';

@@ -3,8 +3,8 @@
  * the leader if it has already accepted a later epoch than the leader's. This happens when another
  * server proposes a new epoch but then fails to become leader.
  *
- * The leader starts the new epoch only if the problem persists: such a member must still be trying
- * to connect more than initLimit after the first attempt.
+ * The leader starts the new epoch only if connection attempts by such members continue for longer
+ * than initLimit.
  */
 
 export class OutgrownMembers {
