@@ -115,7 +115,9 @@ it('keeps 64-bit numbers and the compression through an edit by keyboard', async
 it('refuses to expand a value past the limit, and reports the refusal', async () => {
   await zk.create('/bomb', gzipSync(Buffer.alloc(100 << 20)));
   const page = await open('/tree/bomb');
-  await page.getByText('Cannot expand this gzip value: it expands to more than 8.0 MiB').waitFor();
+  await page
+    .getByText('Cannot decompress this gzip value: it expands to more than 8.0 MiB')
+    .waitFor();
 });
 
 it('saves the first of two conflicting edits, and keeps the second as a draft', async () => {

@@ -23,7 +23,7 @@ for (const release of RELEASES) {
           for (const kind of ['zabra', release] as const) {
             const { contents, log } = await home.read(kind);
             assert.deepEqual(contents.split('\n'), home.contents().split('\n'), kind);
-            assert.match(log, /Cutting "log\.[0-9a-f]+" to \d+ bytes/);
+            assert.match(log, /Truncating "log\.[0-9a-f]+" to \d+ bytes/);
             assert.doesNotMatch(log, / - ERROR /);
           }
         } finally {

@@ -286,7 +286,7 @@ refusals() {
     --hostname zk-0 --memory 256m --env JVMFLAGS=-Xmx1g -- zabra k8s start --config /dev/null
   refuses 'a conf directory that is read-only' 'Cannot write into "/opt/zookeeper/conf": EROFS' \
     --hostname zk-0 --read-only -- start-zookeeper
-  refuses 'the id of another server' 'myid" says "1", the host name says 2$' \
+  refuses 'the id of another server' 'myid" has the ID "1", but the host name implies 2$' \
     --hostname zk-1 --user 1000:1000 --volume "$LAB/volume-0:/var/lib/zookeeper" -- \
     start-zookeeper --servers=3
   same 'nothing was overwritten' 1 "$(cat "$LAB/volume-0/data/myid")"

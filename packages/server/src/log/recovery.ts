@@ -389,7 +389,7 @@ export class Recovery {
     const { port, watermark, options } = this.#parts;
     const { cut, lastZxid } = replay;
     if (cut !== null && cut.reason !== null) {
-      this.#log('warn', `Cutting "${cut.name}" to ${cut.bytes} bytes: ${cut.reason}`);
+      this.#log('warn', `Truncating "${cut.name}" to ${cut.bytes} bytes: ${cut.reason}`);
     }
     const plan: RepairPlan = {
       cut,

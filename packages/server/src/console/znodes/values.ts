@@ -67,7 +67,7 @@ export function expand(data: Uint8Array): Expanded {
     const remedy = 'Use "zabra tree get" to save the compressed bytes';
     return {
       ...unchanged,
-      refusal: `Cannot expand this ${compression} value: ${reason}. ${remedy}`,
+      refusal: `Cannot decompress this ${compression} value: ${reason}. ${remedy}`,
     };
   }
 }

@@ -1,8 +1,7 @@
 /**
  * Handles `ZOO_` environment variables in a pod's manifest, which may be left over from another
- * ZooKeeper image or chart. They may affect security or storage, so Zabra never ignores one
- * silently: it applies the variable, warns about it, or refuses to start. `pod-logins.ts` handles
- * the SASL variables.
+ * ZooKeeper image or chart. They may affect security or storage, so for each known variable Zabra
+ * applies it, warns about it, or refuses to start. `pod-logins.ts` handles the SASL variables.
  */
 
 import { refusal } from '../../../config/config-error.ts';

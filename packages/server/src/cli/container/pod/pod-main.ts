@@ -194,7 +194,7 @@ function checkMyid(file: string, id: number): boolean {
   if (!fs.existsSync(file)) return false;
   const found = attempt(`Cannot read "${file}"`, () => fs.readFileSync(file, 'utf8')).trim();
   if (found === String(id)) return true;
-  throw refusal(`Cannot start server ${id}: "${file}" says "${found}", the host name says ${id}`);
+  throw refusal(`Cannot start: "${file}" has the ID "${found}", but the host name implies ${id}`);
 }
 
 function replaceIn(directory: string, files: Readonly<Record<string, string>>): void {

@@ -158,7 +158,7 @@ const REFUSALS: readonly Refusal[] = [
       fs.mkdirSync(fixture.at('data'));
       fs.writeFileSync(fixture.at('data/myid'), '2\n');
     },
-    message: /^Cannot start server 1: ".*\/data\/myid" says "2", the host name says 1$/m,
+    message: /^Cannot start: ".*\/data\/myid" has the ID "2", but the host name implies 1$/m,
   },
   {
     why: 'more memory than there is',
