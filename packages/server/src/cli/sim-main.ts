@@ -8,6 +8,7 @@ import { execFileSync } from 'node:child_process';
 import { orElse } from '../config/attempt.ts';
 import { type RunCounts, type RunResult, simulate, simulateDamage } from '../sim/simulation.ts';
 import type { TraceListener } from '../sim/trace.ts';
+import { EXIT_INVALID, fail, say } from './terminal/exit.ts';
 
 export interface SimArguments {
   /** The first seed, decimal. */
@@ -21,7 +22,6 @@ export interface SimArguments {
 }
 
 const EXIT_VIOLATION = 1;
-const EXIT_INVALID = 2;
 /** Progress is printed once per this many seeds. */
 const PROGRESS_SEEDS = 100;
 
@@ -29,10 +29,7 @@ export function runSim({ seed, count, trace, damage }: SimArguments): void {
   const first = parseNumber(seed);
   const seedCount = parseNumber(count);
   if (first === null || seedCount === null || seedCount === 0) {
-    process.stderr.write(
-      'Usage: zabra sim --seed <number> [--count <number>] [--damage] [--trace]\n',
-    );
-    process.exitCode = EXIT_INVALID;
+    fail('Usage: zabra sim --seed <number> [--count <number>] [--damage] [--trace]', EXIT_INVALID);
     return;
   }
   const startedMs = Date.now();
@@ -50,12 +47,12 @@ export function runSim({ seed, count, trace, damage }: SimArguments): void {
     }
     const done = index + 1;
     if (done % PROGRESS_SEEDS === 0 && done < seedCount) {
-      process.stdout.write(`${done} seeds, ${failures.length} failed\n`);
+      say(`${done} seeds, ${failures.length} failed`);
     }
-    if (seedCount === 1) process.stdout.write(`trace hash ${result.hash}\n`);
+    if (seedCount === 1) say(`trace hash ${result.hash}`);
   }
   process.stdout.write(describeTotal(total as RunCounts, seedCount, Date.now() - startedMs));
-  process.stdout.write(`${seedCount - failures.length} of ${seedCount} seeds passed\n`);
+  say(`${seedCount - failures.length} of ${seedCount} seeds passed`);
   if (failures.length > 0) process.exitCode = EXIT_VIOLATION;
 }
 
@@ -98,7 +95,7 @@ function printer(): TraceListener {
   return {
     onLine: (atUs, where, what) => {
       const at = (atUs / 1000).toFixed(3).padStart(12);
-      process.stdout.write(`${at}  ${where.padEnd(14)} ${what}\n`);
+      say(`${at}  ${where.padEnd(14)} ${what}`);
     },
   };
 }

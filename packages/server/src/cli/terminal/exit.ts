@@ -10,6 +10,17 @@ export function say(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
+/** Prints to standard error, so that the line does not mix with data on standard output. */
+export function sayAside(line: string): void {
+  process.stderr.write(`${line}\n`);
+}
+
+/** Prints an error and sets the exit code. The process keeps running. */
+export function fail(line: string, exitCode = EXIT_FAILED): void {
+  sayAside(line);
+  process.exitCode = exitCode;
+}
+
 /** For commands that accept JVM flags, where commander cannot report a mistyped option. */
 export function unknownOptionIn(args: readonly string[]): string {
   const unknown = args.find((word) => word.startsWith('--'));
@@ -26,7 +37,7 @@ export async function endWith(exitCode: number, run: () => unknown): Promise<voi
   try {
     await run();
   } catch (error) {
-    process.stderr.write(`${(error as Error).message}\n`);
+    sayAside((error as Error).message);
     // Keep the exit code if a signal handler has already set one.
     process.exitCode ||= exitCode;
   }

@@ -10,7 +10,7 @@ import { createInterface } from 'node:readline/promises';
 import { EXIT_INVALID_CONFIG } from '../../config/config-error.ts';
 import { readSnapshotFile } from '../../offline/snapshot-file.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
-import { say } from '../terminal/exit.ts';
+import { fail, say } from '../terminal/exit.ts';
 import { subtreeTotals } from './subtree-walk.ts';
 import { parseToolkitOptions } from './toolkit-options.ts';
 
@@ -139,8 +139,7 @@ function parse(args: readonly string[]) {
     reason = (error as Error).message;
   }
   process.stdout.write(USAGE);
-  process.stderr.write(`${reason}\n`);
-  process.exitCode = EXIT_INVALID_CONFIG;
+  fail(reason, EXIT_INVALID_CONFIG);
   return null;
 }
 

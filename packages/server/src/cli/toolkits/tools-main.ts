@@ -4,7 +4,7 @@
  */
 
 import { EXIT_INVALID_CONFIG, EXIT_UNEXPECTED } from '../../config/config-error.ts';
-import { endWith } from '../terminal/exit.ts';
+import { endWith, fail } from '../terminal/exit.ts';
 import { runSnapshotComparer } from './snapshot-comparer.ts';
 import { runSnapshotSummary, runSnapshotToolkit } from './snapshot-toolkit.ts';
 import { runTxnLogToolkit } from './txn-log-toolkit.ts';
@@ -23,6 +23,5 @@ export async function runTool([name = '', ...args]: readonly string[]): Promise<
     return;
   }
   const known = Object.keys(TOOLS).join(', ');
-  process.stderr.write(`Unknown tool "${name}", expected one of ${known}\n`);
-  process.exitCode = EXIT_INVALID_CONFIG;
+  fail(`Unknown tool "${name}", expected one of ${known}`, EXIT_INVALID_CONFIG);
 }

@@ -8,11 +8,12 @@ import fs from 'node:fs';
 import process from 'node:process';
 import { createInterface } from 'node:readline/promises';
 import { ZXID_NONE } from '@zabra/protocol';
-import { EXIT_INVALID_CONFIG, EXIT_UNEXPECTED } from '../../config/config-error.ts';
+import { orElse } from '../../config/attempt.ts';
+import { EXIT_INVALID_CONFIG } from '../../config/config-error.ts';
 import { whyDiscontinuous } from '../../log/continuity.ts';
 import { zxidOfPayload } from '../../log/log-entry.ts';
 import { entryBytes, type TxnEntry, TxnFile } from '../../offline/txn-file.ts';
-import { say } from '../terminal/exit.ts';
+import { EXIT_FAILED, fail, say } from '../terminal/exit.ts';
 import { parseToolkitOptions } from './toolkit-options.ts';
 import { txnText } from './txn-text.ts';
 
@@ -37,17 +38,15 @@ export async function runTxnLogToolkit(args: readonly string[]): Promise<void> {
   const [name] = positionals;
   if (values.help === true || name === undefined) {
     process.stdout.write(HELP);
-    process.exitCode = values.help === true ? 0 : EXIT_UNEXPECTED;
+    process.exitCode = values.help === true ? 0 : EXIT_FAILED;
     return;
   }
   if (values.zxid !== undefined && !/^(?:\d+|0x[\da-f]+)$/i.test(values.zxid)) {
     fail(`Cannot use the zxid "${values.zxid}": expected a number such as 37 or 0x25`);
     return;
   }
-  let file: TxnFile;
-  try {
-    file = new TxnFile(name);
-  } catch {
+  const file = orElse(null, () => new TxnFile(name));
+  if (file === null) {
     fail(`File doesn't exist or not readable: ${name}`);
     return;
   }
@@ -97,10 +96,8 @@ async function recover(
   isYes: boolean,
 ): Promise<void> {
   const target = `${name}.fixed`;
-  let fd: number;
-  try {
-    fd = fs.openSync(target, 'wx');
-  } catch {
+  const fd = orElse(null, () => fs.openSync(target, 'wx'));
+  if (fd === null) {
     fail(`Recovery file ${target} already exists or not writable`);
     return;
   }
@@ -188,10 +185,5 @@ function* entriesOf(file: TxnFile): Generator<TxnEntry> {
 }
 
 function sayEnd(count: number): void {
-  if (process.exitCode !== EXIT_UNEXPECTED) say(`EOF reached after ${count} txns.`);
-}
-
-function fail(text: string, exitCode = EXIT_UNEXPECTED): void {
-  process.stderr.write(`${text}\n`);
-  process.exitCode = exitCode;
+  if (process.exitCode !== EXIT_FAILED) say(`EOF reached after ${count} txns.`);
 }

@@ -8,6 +8,7 @@ import { askWord } from '../../remote/four-letter-word.ts';
 import { addressOf, findMembers } from '../../remote/members.ts';
 import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
 import { parseCons } from '../../remote/word-lists.ts';
+import { fail } from '../terminal/exit.ts';
 import { columns } from '../terminal/table.ts';
 import { parsePlace } from './place.ts';
 import type { Say, Target } from './writing.ts';
@@ -42,8 +43,7 @@ export async function tellWatchers(text: string, flags: SessionFlags, say: Say):
     };
     const [cons, wchp] = await Promise.all([ask('cons'), ask('wchp')]).catch((error: Error) => {
       // Continue with the other members, which can still report their watchers.
-      process.stderr.write(`${error.message}\n`);
-      process.exitCode = 1;
+      fail(error.message);
       return ['', ''];
     });
     if (`${cons}${wchp}`.includes('is not executed')) {
