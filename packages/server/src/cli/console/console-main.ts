@@ -7,7 +7,7 @@ import { startConsole } from '../../console/console-server.ts';
 import { ADMIN_PORT_DEFAULT } from '../status/status-main.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
 import { EXIT_FAILED, EXIT_INVALID, endWith, exitAfterUsage, say } from '../terminal/exit.ts';
-import { repeated, withSession } from '../terminal/session-options.ts';
+import { ADMIN_PORT_OPTION, repeated, withSession } from '../terminal/session-options.ts';
 import { addressText, type ConsoleFlags, consoleOptions } from './console-options.ts';
 
 export function consoleCommand(): Command {
@@ -47,12 +47,7 @@ export function consoleCommand(): Command {
       'File with the access token that visitors need to open the console (default: a random ' +
         'token, printed at startup)',
     )
-    .option(
-      '--admin-port <port>',
-      "Port of the members' AdminServer, used to read metrics if the four-letter word mntr is " +
-        'disabled',
-      ADMIN_PORT_DEFAULT,
-    )
+    .option(...ADMIN_PORT_OPTION, ADMIN_PORT_DEFAULT)
     .action((servers: string, flags: ConsoleFlags) =>
       endWith(EXIT_INVALID, () => run(servers, flags)),
     );

@@ -9,9 +9,9 @@ import type { Command } from 'commander';
 import type { Wanted } from '../../offline/backup/snapshot-backup.ts';
 import { parseMoment } from '../../offline/cut.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
-import { EXIT_FAILED, endWith, say } from '../terminal/exit.ts';
+import { endWith, EXIT_FAILED, say, sayAside } from '../terminal/exit.ts';
 import { parseCount, parseSeconds, refuse } from '../terminal/quantities.ts';
-import { withSession } from '../terminal/session-options.ts';
+import { ACCEPT_INEXACT_OPTION, CONFIG_OPTION, withSession } from '../terminal/session-options.ts';
 import { withCounters } from '../tree/counter-options.ts';
 import { sayClearly } from '../../subtree/failure.ts';
 import { describe } from './description.ts';
@@ -20,9 +20,6 @@ import { type SaveFlags, save } from './saving.ts';
 import { verify } from './verifying.ts';
 
 type Typed<Flags> = Omit<Flags, 'moment'> & { readonly at?: string };
-
-/** Prints to standard error, for commands that write data to standard output. */
-const sayAside = (line: string): void => void process.stderr.write(`${line}\n`);
 
 const EXAMPLES = [
   'zabra snapshot save zk1:2181 backup.snapshot',
@@ -100,11 +97,7 @@ function addSave(program: Command): void {
     )
     .option('--keep <count>', 'Number of scheduled snapshots to keep; 0 keeps all', parseCount, 24)
     .option('--metrics <host:port>', 'With --schedule, serve /metrics at this address', address)
-    .option(
-      '--config <path>',
-      "The ensemble's zoo.cfg; needed if its members use quorum TLS or SASL",
-      '',
-    )
+    .option(...CONFIG_OPTION)
     .option(
       '--id <id>',
       'Server ID to use when connecting to the ensemble as an observer (default: random)',
@@ -140,10 +133,7 @@ function withMoment(command: Command): Command {
         "branch of the ensemble's history; a new one begins whenever the ensemble is restored",
       parseCount,
     )
-    .option(
-      '--accept-inexact',
-      'Accept a snapshot file that was taken during writes and may be inconsistent',
-    );
+    .option(...ACCEPT_INEXACT_OPTION);
 }
 
 function withParsed<Flags extends { readonly at?: string }>(flags: Flags) {

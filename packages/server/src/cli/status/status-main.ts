@@ -15,7 +15,7 @@ import { writeUnescaped } from '../terminal/escaping.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
 import { endWith } from '../terminal/exit.ts';
 import { parseCount } from '../terminal/quantities.ts';
-import { withSession } from '../terminal/session-options.ts';
+import { ADMIN_PORT_OPTION, withSession } from '../terminal/session-options.ts';
 import { evaluate } from '../../remote/ensemble-health.ts';
 import { statusJson, statusTable } from './status-table.ts';
 
@@ -44,13 +44,7 @@ export function statusCommand(): Command {
     )
     .option('--json', 'Print JSON')
     .option('--watch', 'Refresh continuously')
-    .option(
-      '--admin-port <port>',
-      "Port of the members' AdminServer, used to read metrics if the four-letter word mntr is " +
-        'disabled',
-      (text) => String(parseCount(text)),
-      ADMIN_PORT_DEFAULT,
-    )
+    .option(...ADMIN_PORT_OPTION, (text) => String(parseCount(text)), ADMIN_PORT_DEFAULT)
     .action(async (place: string, flags: StatusFlags) => {
       const isPath = place.includes('/') && !/^[^/]+:\d+\//.test(place);
       const isFile = isPath || place.endsWith('.cfg') || fs.existsSync(place);

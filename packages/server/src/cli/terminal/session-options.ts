@@ -1,6 +1,6 @@
 /**
  * Defines `--auth` and `--secure`, the options of commands that connect to servers.
- * `remote/session.ts` applies their values.
+ * `remote/session.ts` applies their values. Also defines other options that commands share.
  */
 
 import { type Command, Option } from 'commander';
@@ -8,6 +8,23 @@ import { type Command, Option } from 'commander';
 export const SECURE_OPTION = [
   '--secure',
   'Use TLS, with the keystore and truststore set in CLIENT_JVMFLAGS',
+] as const;
+
+export const CONFIG_OPTION = [
+  '--config <path>',
+  "The ensemble's zoo.cfg; needed if its members use quorum TLS or SASL",
+  '',
+] as const;
+
+export const ADMIN_PORT_OPTION = [
+  '--admin-port <port>',
+  "Port of the members' AdminServer, used to read metrics if the four-letter word mntr is " +
+    'disabled',
+] as const;
+
+export const ACCEPT_INEXACT_OPTION = [
+  '--accept-inexact',
+  'Accept a snapshot file that was taken during writes and may be inconsistent',
 ] as const;
 
 export function withSession(command: Command): Command {

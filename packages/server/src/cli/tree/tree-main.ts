@@ -12,7 +12,7 @@ import { newCommand, withExamples } from '../terminal/examples.ts';
 import { EXIT_FAILED, endWith, exitAfterUsage } from '../terminal/exit.ts';
 import { Progress } from '../terminal/progress.ts';
 import { parseBytes, parseCount, parseSeconds } from '../terminal/quantities.ts';
-import { repeated, withSession } from '../terminal/session-options.ts';
+import { ACCEPT_INEXACT_OPTION, repeated, withSession } from '../terminal/session-options.ts';
 import { withCounters } from './counter-options.ts';
 import { exportToFile } from './exporting.ts';
 import { sayClearly } from '../../subtree/failure.ts';
@@ -30,10 +30,6 @@ const EXIT_OTHERWISE = 1;
 const EXIT_TROUBLE = 2;
 
 const WRITING: readonly string[] = ['cp', 'import', 'mv', 'put'];
-const ACCEPT_INEXACT = [
-  '--accept-inexact',
-  'Accept a snapshot file that was taken during writes and may be inconsistent',
-] as const;
 
 type Flags<T = unknown> = SessionFlags & T;
 type TwoFlags<T = unknown> = Flags<T> & { readonly toAuth: readonly string[] };
@@ -95,7 +91,7 @@ function addReading(program: Command): void {
     });
   withSession(program.command('export <location> [file]'))
     .description('Export a subtree as YAML, to a file or standard output')
-    .option(...ACCEPT_INEXACT)
+    .option(...ACCEPT_INEXACT_OPTION)
     .action((place: string, file: string | undefined, flags: SourceFlags) => {
       const write = async (subtree: Subtree): Promise<void> => {
         await exportToFile(subtree, place, file ?? '-', await guardAgainstMoves(subtree));
@@ -170,7 +166,7 @@ function addWriting(program: Command): void {
     });
   withCopying(program.command('cp <from> <to>'))
     .description('Copy a subtree, except its ephemeral znodes')
-    .option(...ACCEPT_INEXACT)
+    .option(...ACCEPT_INEXACT_OPTION)
     .action((from: string, to: string, flags: TwoFlags<CopyFlags>) => copyTo(from, to, flags));
   withCopying(program.command('import <file> <location>'))
     .summary('Import znodes from a YAML export or a snapshot')
@@ -178,7 +174,7 @@ function addWriting(program: Command): void {
       'Import znodes into <location> (host:port/path). <file> is a YAML file from "zabra tree ' +
         'export", a snapshot file, or "-" for YAML on standard input.',
     )
-    .option(...ACCEPT_INEXACT)
+    .option(...ACCEPT_INEXACT_OPTION)
     .action((file: string, to: string, flags: TwoFlags<CopyFlags>) => {
       return copyTo(placeOfFile(file), to, flags);
     });

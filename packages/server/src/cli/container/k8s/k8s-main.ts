@@ -7,7 +7,7 @@
 import { type Command, Option } from 'commander';
 import { newCommand, withExamples } from '../../terminal/examples.ts';
 import { parseCount as count, parseSeconds } from '../../terminal/quantities.ts';
-import { withSession } from '../../terminal/session-options.ts';
+import { CONFIG_OPTION, withSession } from '../../terminal/session-options.ts';
 import { FIRST_ORDINAL_VARIABLE } from '../pod/pod-identity.ts';
 import type { BackupFlags, JoinFlags, LeaveFlags, ScaleFlags } from './change-main.ts';
 import type { StartFlags } from './start-main.ts';
@@ -49,11 +49,7 @@ export function k8sCommand(): Command {
       "Label for this ensemble's backups, so that several ensembles can share a directory. " +
         '--keep deletes only backups with this label',
     )
-    .option(
-      '--config <path>',
-      "The ensemble's zoo.cfg; needed if its members use quorum TLS or SASL",
-      '',
-    )
+    .option(...CONFIG_OPTION)
     .option(
       '--id <id>',
       'Server ID of the temporary observer that fetches the data (default: random)',
