@@ -6,8 +6,7 @@
 
 import { makeDirectory } from '../../config/make-directory.ts';
 import { lockData } from '../../host/data-lock.ts';
-import { EXECUTABLE } from '../../host/executable.ts';
-import { EXIT_FAILED, EXIT_INVALID } from '../terminal/exit.ts';
+import { EXIT_FAILED, EXIT_INVALID, sayAside } from '../terminal/exit.ts';
 import { LocalEnsemble } from './local-ensemble.ts';
 import {
   BASE_PORT_MAX,
@@ -34,7 +33,7 @@ export async function runEnsemble(options: EnsembleOptions): Promise<void> {
   inData(plan, () => makeDirectory(plan.dataDirectory));
   const place = { log: plan.dataDirectory, snap: plan.dataDirectory };
   // The lock is held until the process exits or is killed.
-  await lockData(place, { log: say, onLost: say }).catch(({ message }: Error) => {
+  await lockData(place, { log: sayAside, onLost: sayAside }).catch(({ message }: Error) => {
     fail(`${message}; choose another --data`);
   });
   // This needs the lock, or it could overwrite the configuration of a running ensemble.
@@ -61,9 +60,8 @@ function run(plan: Plan): void {
     if (stopCount === 1) process.stdout.write('stopping all servers\n');
     void ensemble.stop(stopCount > 1).then(() => process.exit(code));
   };
-  const command = [process.execPath, EXECUTABLE, 'server'];
-  const ensemble = new LocalEnsemble(plan, command, process.stdout, (reason) => {
-    say(reason);
+  const ensemble = new LocalEnsemble(plan, (reason) => {
+    sayAside(reason);
     stop(EXIT_FAILED);
   });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => stop(0));
@@ -76,10 +74,6 @@ function numberOf(option: string, text: string, max: number): number {
 }
 
 function fail(message: string, code: number = EXIT_INVALID): never {
-  say(message);
+  sayAside(message);
   process.exit(code);
-}
-
-function say(message: string): void {
-  process.stderr.write(`${message}\n`);
 }

@@ -7,7 +7,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import fs from 'node:fs';
 import { orElse } from '../../config/attempt.ts';
+import { EXECUTABLE } from '../../host/executable.ts';
 import { askWord, parseSrvr } from '../../remote/four-letter-word.ts';
+import { say } from '../terminal/exit.ts';
 import { LocalConsole } from './local-console.ts';
 import { HOST, type Plan, type PlannedServer } from './plan.ts';
 import { changes, consoleHint, hints, isServing, type ServerState, screen } from './view.ts';
@@ -19,11 +21,8 @@ const ASK_MS_MAX = 1000;
 /** Servers that do not exit within this time after SIGTERM are killed. */
 const STOP_MS_MAX = 12_000;
 
-type Screen = Pick<NodeJS.WriteStream, 'isTTY' | 'columns' | 'write'>;
-
 export class LocalEnsemble {
   readonly #plan: Plan;
-  readonly #screen: Screen;
   readonly #servers: readonly ChildServer[];
   readonly #console = new LocalConsole();
   readonly #startedMs = Date.now();
@@ -35,26 +34,18 @@ export class LocalEnsemble {
   #isStopping = false;
 
   /** `onGivenUp` is called if a server cannot be started; the caller then stops the ensemble. */
-  constructor(
-    plan: Plan,
-    command: readonly string[],
-    out: Screen,
-    onGivenUp: (reason: string) => void,
-  ) {
+  constructor(plan: Plan, onGivenUp: (reason: string) => void) {
     this.#plan = plan;
-    this.#screen = out;
-    const say = (event: string): void => this.#say(event);
-    this.#servers = plan.servers.map((one) => new ChildServer(one, command, say, onGivenUp));
+    const onEvent = (event: string): void => this.#say(event);
+    this.#servers = plan.servers.map((one) => new ChildServer(one, onEvent, onGivenUp));
   }
 
   start(): void {
     for (const server of this.#servers) if (!this.#isStopping) server.start();
     if (this.#isStopping) return;
-    if (!this.#screen.isTTY) {
+    if (!process.stdout.isTTY) {
       const ports = this.#plan.servers.map(({ clientPort }) => clientPort).join(', ');
-      this.#screen.write(
-        `starting ${this.#servers.length} servers on ${HOST}, client ports ${ports}\n`,
-      );
+      say(`starting ${this.#servers.length} servers on ${HOST}, client ports ${ports}`);
     }
     void this.#look();
   }
@@ -84,11 +75,11 @@ export class LocalEnsemble {
   #show(states: readonly ServerState[]): void {
     const before = this.#states;
     this.#states = states;
-    if (!this.#screen.isTTY) {
-      for (const line of changes(before, states)) this.#screen.write(`${line}\n`);
+    if (!process.stdout.isTTY) {
+      for (const line of changes(before, states)) say(line);
     }
     if (!this.#wasReady && states.every(isServing)) this.#onReady();
-    if (this.#screen.isTTY) this.#draw();
+    if (process.stdout.isTTY) this.#draw();
   }
 
   #onReady(): void {
@@ -96,27 +87,27 @@ export class LocalEnsemble {
     void this.#startConsole();
     const seconds = ((Date.now() - this.#startedMs) / 1000).toFixed(1);
     this.#say(`all servers are serving, ${seconds} s after the start`);
-    if (this.#screen.isTTY) return;
-    this.#screen.write(`${hints(this.#plan, this.#states).join('\n')}\n`);
+    if (process.stdout.isTTY) return;
+    say(hints(this.#plan, this.#states).join('\n'));
   }
 
   async #startConsole(): Promise<void> {
     await this.#console.start(this.#plan, (event) => this.#say(event));
     const { address } = this.#console;
-    if (this.#screen.isTTY) this.#draw();
-    else if (address !== null) this.#screen.write(`${consoleHint(address)}\n`);
+    if (process.stdout.isTTY) this.#draw();
+    else if (address !== null) say(consoleHint(address));
   }
 
   #say(event: string): void {
     this.#events.push(`${new Date().toTimeString().slice(0, 8)}  ${event}`);
-    if (this.#screen.isTTY) this.#draw();
-    else this.#screen.write(`${event}\n`);
+    if (process.stdout.isTTY) this.#draw();
+    else say(event);
   }
 
   /** Redraws the screen in place, over the previous output. */
   #draw(): void {
     // Longer lines would wrap and break the in-place redraw.
-    const width = this.#screen.columns - 1;
+    const width = process.stdout.columns - 1;
     const text = screen(this.#plan, this.#states, this.#events, this.#console.address)
       .split('\n')
       // Wrap the console's URL, because a truncated URL is useless.
@@ -125,7 +116,7 @@ export class LocalEnsemble {
     if (text === this.#drawn) return;
     const back = this.#drawn === '' ? '' : `\u001b[${this.#drawn.split('\n').length}A\r\u001b[J`;
     this.#drawn = text;
-    this.#screen.write(`${back}${text}\n`);
+    say(`${back}${text}`);
   }
 }
 
@@ -164,8 +155,7 @@ const TAIL_BYTES = 4096;
  */
 class ChildServer {
   readonly plan: PlannedServer;
-  readonly #command: readonly string[];
-  readonly #say: (event: string) => void;
+  readonly #onEvent: (event: string) => void;
   readonly #onGivenUp: (reason: string) => void;
   #process: ChildProcess | null = null;
   #startedMs = 0;
@@ -174,16 +164,13 @@ class ChildServer {
   #restart: NodeJS.Timeout | null = null;
   #onGone: (() => void) | null = null;
 
-  /** `command` is the program and the arguments that precede the path of zoo.cfg. */
   constructor(
     plan: PlannedServer,
-    command: readonly string[],
-    say: (event: string) => void,
+    onEvent: (event: string) => void,
     onGivenUp: (reason: string) => void,
   ) {
     this.plan = plan;
-    this.#command = command;
-    this.#say = say;
+    this.#onEvent = onEvent;
     this.#onGivenUp = onGivenUp;
   }
 
@@ -203,8 +190,7 @@ class ChildServer {
     } catch (error) {
       return this.#onGivenUp(`Cannot open the log of server ${sid}: ${(error as Error).message}`);
     }
-    const [program = '', ...args] = this.#command;
-    const child = spawn(program, [...args, configFile], {
+    const child = spawn(process.execPath, [EXECUTABLE, 'server', configFile], {
       detached: true,
       stdio: ['ignore', log, log, 'ipc'],
       env: { ...process.env, UV_THREADPOOL_SIZE: process.env['UV_THREADPOOL_SIZE'] ?? '8' },
@@ -243,7 +229,7 @@ class ChildServer {
       this.#onGivenUp(`Server ${sid} failed to start: ${reason} (${logFile})`);
       return;
     }
-    this.#say(`server ${sid} exited (${how}); restarting it`);
+    this.#onEvent(`server ${sid} exited (${how}); restarting it`);
     this.#restart = setTimeout(() => this.start(), RESTART_MS);
   }
 }
