@@ -7,11 +7,11 @@
  * of pods therefore does not by itself change the voters.
  */
 
-import { ConfigError } from '../../../config/config-error.ts';
+import { ConfigError, EXIT_INVALID_CONFIG } from '../../../config/config-error.ts';
 import { isDynamicKey } from '../../../config/config-values.ts';
 import { propertyLine, readProperties, withoutKeys } from '../../../config/properties-file.ts';
 import { serverLine } from '../../../host/server-files.ts';
-import { ownHostName } from '../pod/pod-identity.ts';
+import { ownHostName, parsePodName } from '../pod/pod-identity.ts';
 
 export interface PodPlan {
   /** Host name up to the first dot, `zk-0`. */
@@ -64,16 +64,8 @@ export function podIdentity({ name, firstId }: PodPlan): {
   readonly ordinal: number;
   readonly id: number;
 } {
-  const [, set = '', digits = ''] = /^(.+)-([0-9]{1,3})$/.exec(name) ?? [];
-  const ordinal = Number(digits);
-  const id = firstId + ordinal;
-  if (set === '' || id > ID_MAX) {
-    const wanted = `one that ends in an ordinal from 0 to ${ID_MAX - firstId}, such as "zk-0"`;
-    throw new ConfigError(
-      `Cannot determine the server ID: the host name is "${name}", expected ${wanted}`,
-    );
-  }
-  return { set, ordinal, id };
+  const { set, ordinal } = parsePodName(name, ID_MAX - firstId, EXIT_INVALID_CONFIG);
+  return { set, ordinal, id: firstId + ordinal };
 }
 
 /**

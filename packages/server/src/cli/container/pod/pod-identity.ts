@@ -8,7 +8,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { isSameHost } from '@zabra/protocol';
-import { refusal } from '../../../config/config-error.ts';
+import { ConfigError, EXIT_UNEXPECTED, refusal } from '../../../config/config-error.ts';
 
 export interface PodIdentity {
   /** Server id of this pod: ordinals begin with 0, ids with 1. */
@@ -44,14 +44,7 @@ export function podIdentity(
   servers: number,
   first: number,
 ): PodIdentity {
-  const [, set = '', digits = ''] = /^(.+)-([0-9]{1,3})$/.exec(short) ?? [];
-  const ordinal = Number(digits);
-  if (set === '' || ordinal > ORDINAL_MAX) {
-    const wanted = `one that ends in an ordinal from 0 to ${ORDINAL_MAX}, such as "zk-0"`;
-    throw refusal(
-      `Cannot determine the server ID: the host name is "${short}", expected ${wanted}`,
-    );
-  }
+  const { set, ordinal } = parsePodName(short, ORDINAL_MAX, EXIT_UNEXPECTED);
   if (servers > 1 && (ordinal < first || ordinal >= first + servers)) {
     const last = first + servers - 1;
     const others = `only "${set}-${first}" to "${set}-${last}" are configured as servers`;
@@ -84,4 +77,14 @@ export function ownHostName(): HostName {
 function hostnameSays(option: string): string {
   const { status, stdout } = spawnSync('hostname', [option], { encoding: 'utf8' });
   return status === 0 ? stdout.trim() : '';
+}
+
+/** Splits a name such as `zk-0`. Throws a ConfigError with `exitCode` if the name is invalid. */
+export function parsePodName(name: string, ordinalMax: number, exitCode: number) {
+  const [, set = '', digits = ''] = /^(.+)-([0-9]{1,3})$/.exec(name) ?? [];
+  const ordinal = Number(digits);
+  if (set !== '' && ordinal <= ordinalMax) return { set, ordinal };
+  const expected = `one that ends in an ordinal from 0 to ${ordinalMax}, such as "zk-0"`;
+  const reason = `the host name is "${name}", expected ${expected}`;
+  throw new ConfigError(`Cannot determine the server ID: ${reason}`, exitCode);
 }
