@@ -30,7 +30,6 @@ interface RunningServer {
 }
 
 const ASK_MS_MAX = 2000;
-const NO_WORD: ServerWord = { version: null, mode: null };
 
 /** Returns null if no server is found. */
 export async function findRunningServer(
@@ -57,14 +56,9 @@ interface ServerWord {
 /** Queries the server at this local address, and also returns the address used. */
 export async function askServer({ host, port }: HostPort): Promise<[ServerWord, where: string]> {
   const at = { host: localHost(host), port };
-  const where = formatHostPort(at);
-  try {
-    if (port <= 0) return [NO_WORD, where];
-    const { version, mode } = parseSrvr(await askWord(at.host, port, 'srvr', ASK_MS_MAX));
-    return [{ version, mode }, where];
-  } catch {
-    return [NO_WORD, where];
-  }
+  const answer = port > 0 ? await askWord(at.host, port, 'srvr', ASK_MS_MAX).catch(() => '') : '';
+  const { version, mode } = parseSrvr(answer);
+  return [{ version, mode }, formatHostPort(at)];
 }
 
 function serverOf(pid: number): RunningServer {

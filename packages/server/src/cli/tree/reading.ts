@@ -5,7 +5,7 @@
 
 import process from 'node:process';
 import { gunzipSync } from 'node:zlib';
-import { orElse } from '../../config/attempt.ts';
+import { attempt, orElse } from '../../config/attempt.ts';
 import { counted, sizeText } from '../../host/amount-text.ts';
 import { type Progress } from '../terminal/progress.ts';
 import { columns } from '../terminal/table.ts';
@@ -125,14 +125,8 @@ export async function grep(
   { ignoreCase = false, files = false }: GrepFlags,
   say: Say,
 ): Promise<boolean> {
-  let wanted: RegExp;
-  try {
-    wanted = new RegExp(pattern, ignoreCase ? 'iu' : 'u');
-  } catch (error) {
-    throw new Error(`Cannot search for "${pattern}": ${(error as Error).message}`, {
-      cause: error,
-    });
-  }
+  const flags = ignoreCase ? 'iu' : 'u';
+  const wanted = attempt(`Cannot search for "${pattern}"`, () => new RegExp(pattern, flags));
   let isFound = false;
   for await (const { path, found } of walk([subtree], everyChild)) {
     const [znode = null] = found;

@@ -7,6 +7,7 @@
 
 import path from 'node:path';
 import { counterOf, ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
+import { orElse } from '../../config/attempt.ts';
 import type { DataDirectories } from '../../config/data-directories.ts';
 import { FileReader } from '../../io/disk/file-reader.ts';
 import { whyDiscontinuous } from '../../log/continuity.ts';
@@ -82,10 +83,8 @@ async function replayStretch(
   let hasBase = false;
   for (const { name, zxid } of files.snapshots.toReversed()) {
     if ((hasBase && zxid <= reached) || zxid > lastZxid) continue;
-    let state: ReplicatedState;
-    try {
-      ({ state } = readSnapshotFile(path.join(directories.snap, name)));
-    } catch {
+    const state = orElse(null, () => readSnapshotFile(path.join(directories.snap, name)).state);
+    if (state === null) {
       // Omit the error message, which may contain a znode's path.
       observer.onGap(`The snapshot "${name}" is damaged or incomplete`);
       continue;
