@@ -1,5 +1,6 @@
 /** Defines the type of a row in the metric tables, and helper functions that build rows. */
 
+import type { ServerContext } from '../context/server-context.ts';
 import type { ServerStats } from '../context/server-stats.ts';
 import type { Summary } from '../context/summary.ts';
 import type { Headroom } from '../headroom/headroom.ts';
@@ -7,6 +8,7 @@ import type { IntegrityView } from './integrity.ts';
 import type { LimitMonitor } from './limit-monitor.ts';
 
 export interface MetricView {
+  readonly server: Pick<ServerContext, 'state' | 'disk' | 'pace'>;
   readonly stats: ServerStats;
   /** `standalone`, `leader`, `follower`, `observer`, `looking` or `read-only`. */
   readonly mode: string;
@@ -14,13 +16,9 @@ export interface MetricView {
   readonly connectionCount: number;
   readonly znodeCount: number;
   readonly watchCount: number;
-  readonly watchBytes: number;
-  readonly ephemeralCount: number;
   readonly approximateDataBytes: number;
-  readonly treeBytes: number;
   readonly globalSessionCount: number;
   readonly localSessionCount: number;
-  readonly digestMismatchCount: number;
   readonly integrity: Pick<IntegrityView, keyof IntegrityView>;
   readonly headroom: Headroom;
   readonly limits: Pick<LimitMonitor, 'quotas' | 'quotaRefusals' | 'sequences' | 'lists'>;
@@ -34,18 +32,11 @@ export interface MetricView {
   readonly syncedNonVotingCount: number;
   readonly unjoinedCount: number;
   readonly pendingSyncCount: number;
-  readonly leaderUptimeMs: number;
   readonly zxid: number;
   readonly epoch: number;
-  readonly unsyncedLogBytes: number;
-  /** -1 if unknown. */
-  readonly diskFreeBytes: number;
   readonly dropProbability: number;
   /** Zxids remaining in the current epoch. */
   readonly zxidsLeft: number;
-  /** Member connections closed by fast failure detection, which Apache would have kept open. */
-  readonly silenceCount: number;
-  readonly detectionFloorMs: number;
   /** Packets that each learner was sent. */
   readonly packetsToLearners: ReadonlyMap<string, number>;
 }
@@ -108,12 +99,8 @@ export function summary(
 }
 
 /** With percentiles. */
-export function detailed(
-  name: string,
-  help: string,
-  read: (stats: ServerStats) => SummaryView,
-): MetricSpec {
-  return { ...summary(name, help, read), isDetailed: true };
+export function detailed(...parts: Parameters<typeof summary>): MetricSpec {
+  return { ...summary(...parts), isDetailed: true };
 }
 
 export function summarySet(

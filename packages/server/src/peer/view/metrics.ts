@@ -53,7 +53,11 @@ const OWN_METRICS: readonly MetricSpec[] = [
   ),
   gauge('znode_count', 'Number of znodes plus 1, as in Apache ZooKeeper', (v) => v.znodeCount),
   gauge('watch_count', 'Number of registered watches', (v) => v.watchCount),
-  gauge('ephemerals_count', 'Number of ephemeral znodes', (v) => v.ephemeralCount),
+  gauge(
+    'ephemerals_count',
+    'Number of ephemeral znodes',
+    (v) => v.server.state.database.tree.totalEphemeralCount,
+  ),
   gauge(
     'approximate_data_size',
     'Approximate size of all znode paths and data, in bytes',
@@ -92,11 +96,7 @@ const OWN_METRICS: readonly MetricSpec[] = [
       (v) => v.syncedNonVotingCount,
     ),
     gauge('pending_syncs', 'Pending sync requests', (v) => v.pendingSyncCount),
-    gauge(
-      'leader_uptime',
-      'Time since this server became the leader, in ms',
-      (v) => v.leaderUptimeMs,
-    ),
+    gauge('leader_uptime', 'Time since this server became the leader, in ms', (v) => v.uptimeMs),
     gauge(
       'last_proposal_size',
       'Size of the last proposal, in bytes',
@@ -164,7 +164,7 @@ const OWN_METRICS: readonly MetricSpec[] = [
   gauge(
     'digest_mismatches_count',
     'Transactions with a digest mismatch',
-    (v) => v.digestMismatchCount,
+    (v) => v.server.state.digestMismatchCount,
   ),
   summary('election_time', 'Duration of a leader election, in ms', (s) => s.electionTimeMs),
   summary('fsynctime', 'Time to sync the transaction log to disk, in ms', (s) => s.fsyncTimeMs),
@@ -228,16 +228,25 @@ const OWN_METRICS: readonly MetricSpec[] = [
     'Unused container znodes deleted',
     (s) => s.containersDeletedCount,
   ),
-  gauge('zabra_watch_bytes', 'Memory used by watches, in bytes', (v) => v.watchBytes),
-  gauge('zabra_tree_bytes', 'Memory used by the data tree, in bytes', (v) => v.treeBytes),
+  gauge(
+    'zabra_watch_bytes',
+    'Memory used by watches, in bytes',
+    (v) => v.server.state.database.watches.bytes,
+  ),
+  gauge(
+    'zabra_tree_bytes',
+    'Memory used by the data tree, in bytes',
+    (v) => v.server.state.database.tree.bytes,
+  ),
   gauge('zabra_last_zxid', 'Last zxid applied', (v) => v.zxid),
   gauge('zabra_epoch', 'Current epoch', (v) => v.epoch),
   gauge(
     'zabra_unsynced_log_bytes',
     'Bytes of the transaction log that are not yet synced to disk',
-    (v) => v.unsyncedLogBytes,
+    (v) => v.server.disk.unsyncedBytes,
   ),
-  gauge('zabra_disk_free_bytes', 'Free disk space, in bytes', (v) => v.diskFreeBytes),
+  // -1 if unknown.
+  gauge('zabra_disk_free_bytes', 'Free disk space, in bytes', (v) => v.headroom.disk.freeBytes),
   gauge(
     'zabra_certificate_expiry_timestamp_seconds',
     'Earliest expiry of the loaded TLS certificates, as Unix time; 0 without TLS',
@@ -256,10 +265,11 @@ const OWN_METRICS: readonly MetricSpec[] = [
       'Time that clients waited during a leadership transfer, in ms',
       (s) => s.clientPauseMs,
     ),
+    // Apache, which has no fast failure detection, would have kept these connections open.
     gauge(
       'zabra_silent_members',
       'Connections closed because another member was silent for zabra.failureDetectionMs',
-      (v) => v.silenceCount,
+      (v) => v.server.pace.silenceCount,
     ),
   ),
   ...only(
@@ -275,7 +285,7 @@ const OWN_METRICS: readonly MetricSpec[] = [
     gauge(
       'zabra_detection_floor_ms',
       'Minimum time that other members wait before they consider this server failed, in ms',
-      (v) => v.detectionFloorMs,
+      (v) => v.server.pace.floorMs,
     ),
   ),
 ];

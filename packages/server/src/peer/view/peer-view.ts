@@ -28,7 +28,7 @@ const IN_STEP_TICKS = 2;
 const VOTER_POD_ID_MAX = 100;
 
 export class PeerView implements AdminView, MetricView {
-  readonly #server: ServerContext;
+  readonly server: ServerContext;
   readonly #clients: Clients;
   readonly #member: EnsembleMember | null;
   readonly lists: ListView;
@@ -39,7 +39,7 @@ export class PeerView implements AdminView, MetricView {
   #servingSinceMs = -1;
 
   constructor(server: ServerContext, clients: Clients, member: EnsembleMember | null) {
-    this.#server = server;
+    this.server = server;
     this.#clients = clients;
     this.#member = member;
     this.lists = new ListView(server, clients);
@@ -61,28 +61,29 @@ export class PeerView implements AdminView, MetricView {
   }
 
   status(): PeerStatus {
-    const { config, disk, state, stats } = this.#server;
+    const { config, disk, state, stats } = this.server;
+    const recovered = stats.dbInitTimeMs.count > 0;
     const digest = state.digest();
     const member = this.#member;
     const members = member?.membership.committed.members ?? [];
     return {
       sid: config.sid,
       role: this.role,
-      phase: this.#server.isLoading ? 'recovery' : (member?.phase ?? 'broadcast'),
+      phase: this.server.isLoading ? 'recovery' : (member?.phase ?? 'broadcast'),
       serving: this.serving,
       isInSync: this.serving && this.#isLeaderHeard,
       keepsClients: this.#clients.kept.isKeeping,
       readOnly: this.isReadOnly,
-      recovered: stats.dbInitTimeMs.count > 0,
+      recovered,
       configVersion: member?.membership.committed.version ?? 0,
       hasHighestSid: members.every(({ sid, role }) => role !== 'participant' || sid <= config.sid),
-      leaderSid: member === null ? config.sid : member.leaderSid,
+      leaderSid: this.leaderSid,
       unreachable: member?.campaign.mesh.unreachable() ?? [],
-      currentEpoch: stats.dbInitTimeMs.count > 0 ? disk.currentEpoch : -1,
-      acceptedEpoch: stats.dbInitTimeMs.count > 0 ? disk.acceptedEpoch : -1,
+      currentEpoch: recovered ? disk.currentEpoch : -1,
+      acceptedEpoch: recovered ? disk.acceptedEpoch : -1,
       lastProcessedZxid: state.lastProcessedZxid,
-      lastLoggedZxid: stats.dbInitTimeMs.count > 0 ? disk.lastLoggedZxid : 0,
-      syncedZxid: stats.dbInitTimeMs.count > 0 ? disk.syncedZxid : 0,
+      lastLoggedZxid: recovered ? disk.lastLoggedZxid : 0,
+      syncedZxid: recovered ? disk.syncedZxid : 0,
       digest: int64Hex(digest.hi | 0, digest.lo | 0),
       digestMismatchCount: state.digestMismatchCount,
       damage: this.integrity.damage,
@@ -101,9 +102,9 @@ export class PeerView implements AdminView, MetricView {
   /** Once a turn. */
   tick(): void {
     this.limits.tick();
-    this.stats.activity.tick(this.#server.nowMs());
+    this.stats.activity.tick(this.server.nowMs());
     if (!this.serving && !this.isReadOnly) this.#servingSinceMs = -1;
-    else if (this.#servingSinceMs < 0) this.#servingSinceMs = this.#server.nowMs();
+    else if (this.#servingSinceMs < 0) this.#servingSinceMs = this.server.nowMs();
   }
 
   get role(): Role {
@@ -111,11 +112,11 @@ export class PeerView implements AdminView, MetricView {
   }
 
   get config(): PeerConfig {
-    return this.#server.config;
+    return this.server.config;
   }
 
   get stats(): ServerStats {
-    return this.#server.stats;
+    return this.server.stats;
   }
 
   /** Whether the server serves both reads and writes. False in read-only mode, without a leader. */
@@ -164,46 +165,30 @@ export class PeerView implements AdminView, MetricView {
   }
 
   get zxid(): number {
-    return this.#server.state.lastProcessedZxid;
+    return this.server.state.lastProcessedZxid;
   }
 
   /** Apache counts the root twice: its map has it under two names. */
   get znodeCount(): number {
-    return this.#server.state.database.tree.nodes.count + 1;
+    return this.server.state.database.tree.nodes.count + 1;
   }
 
   get watchCount(): number {
-    const { watches } = this.#server.state.database;
+    const { watches } = this.server.state.database;
     return watches.dataWatchCount + watches.childWatchCount;
-  }
-
-  get watchBytes(): number {
-    return this.#server.state.database.watches.bytes;
-  }
-
-  get ephemeralCount(): number {
-    return this.#server.state.database.tree.totalEphemeralCount;
   }
 
   /** As Apache counts: the root's path is "/" there and empty here. */
   get approximateDataBytes(): number {
-    return this.#server.state.database.tree.nodes.contentBytes + 1;
-  }
-
-  get treeBytes(): number {
-    return this.#server.state.database.tree.bytes;
+    return this.server.state.database.tree.nodes.contentBytes + 1;
   }
 
   get globalSessionCount(): number {
-    return this.#server.state.database.sessions.size;
+    return this.server.state.database.sessions.size;
   }
 
   get localSessionCount(): number {
     return this.#clients.locals.count;
-  }
-
-  get digestMismatchCount(): number {
-    return this.#server.state.digestMismatchCount;
   }
 
   get connectionCount(): number {
@@ -211,7 +196,7 @@ export class PeerView implements AdminView, MetricView {
   }
 
   get uptimeMs(): number {
-    return this.#servingSinceMs < 0 ? 0 : this.#server.nowMs() - this.#servingSinceMs;
+    return this.#servingSinceMs < 0 ? 0 : this.server.nowMs() - this.#servingSinceMs;
   }
 
   get quorumSize(): number {
@@ -243,44 +228,23 @@ export class PeerView implements AdminView, MetricView {
   }
 
   get packetsToLearners(): ReadonlyMap<string, number> {
-    const handlers = [...(this.#member?.leading?.leader.handlers.values() ?? [])];
-    return new Map(handlers.map(({ sid, traffic }) => [String(sid), traffic.sent]));
+    return new Map(this.#learners.map(({ sid, traffic }) => [String(sid), traffic.sent]));
   }
 
   get pendingSyncCount(): number {
     return this.#member?.leading?.leader.broadcast?.syncCount ?? 0;
   }
 
-  get leaderUptimeMs(): number {
-    return this.role === 'leader' ? this.uptimeMs : 0;
-  }
-
   get epoch(): number {
-    return this.#member?.leading?.leader.epoch ?? this.#server.disk.currentEpoch;
-  }
-
-  get unsyncedLogBytes(): number {
-    return this.#server.disk.unsyncedBytes;
-  }
-
-  get diskFreeBytes(): number {
-    return this.#server.headroom.disk.freeBytes;
+    return this.#member?.leading?.leader.epoch ?? this.server.disk.currentEpoch;
   }
 
   get headroom(): ServerContext['headroom'] {
-    return this.#server.headroom;
+    return this.server.headroom;
   }
 
   get zxidsLeft(): number {
     return this.config.zxidsPerEpoch - counterOf(this.zxid);
-  }
-
-  get silenceCount(): number {
-    return this.#server.pace.silenceCount;
-  }
-
-  get detectionFloorMs(): number {
-    return this.#server.pace.floorMs;
   }
 
   get dropProbability(): number {
@@ -288,7 +252,7 @@ export class PeerView implements AdminView, MetricView {
   }
 
   directoryBytes(directory: 'snap' | 'log'): number {
-    const { reader } = this.#server;
+    const { reader } = this.server;
     let total = 0;
     for (const name of reader.list(directory)) {
       total += Math.max(0, reader.sizeBytes(directory, name));
@@ -309,7 +273,7 @@ export class PeerView implements AdminView, MetricView {
   }
 
   get snapshotZxid(): number {
-    return this.#server.disk.snapshotZxid;
+    return this.server.disk.snapshotZxid;
   }
 
   *observerHandlers(): Generator<LearnerHandler> {
@@ -330,11 +294,11 @@ export class PeerView implements AdminView, MetricView {
   }
 
   #countSynced(counts: (learner: LearnerHandler) => boolean): number {
-    let count = 0;
-    for (const learner of this.#member?.leading?.leader.handlers.values() ?? []) {
-      if (learner.state === 'broadcast' && counts(learner)) count++;
-    }
-    return count;
+    return this.#learners.filter((one) => one.state === 'broadcast' && counts(one)).length;
+  }
+
+  get #learners(): LearnerHandler[] {
+    return [...(this.#member?.leading?.leader.handlers.values() ?? [])];
   }
 
   get clientPort(): number {

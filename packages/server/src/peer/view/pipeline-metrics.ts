@@ -7,8 +7,6 @@
 
 import { EventType } from '@zabra/protocol';
 import { OPERATIONS } from '../context/operation-counts.ts';
-import type { ServerStats } from '../context/server-stats.ts';
-import type { Summary } from '../context/summary.ts';
 import {
   atOnce,
   counter,
@@ -29,18 +27,20 @@ function packetsAtOnce({ packetsToLearners }: MetricView): SummarySet {
   return new Map([...packetsToLearners].map(([sid, count]) => [sid, atOnce(count)]));
 }
 
-/** Has a value in one role and is empty in the others, as in ZooKeeper. */
-const inRole = (role: string, spec: MetricSpec): MetricSpec => ({
-  ...spec,
-  read: (view: MetricView) => (view.mode === role ? spec.read(view) : NOTHING),
-});
+/** Metrics that have a value in the given roles and are empty in the others, as in ZooKeeper. */
+function inRoles(roles: readonly string[], ...specs: readonly MetricSpec[]): MetricSpec[] {
+  return specs.map((spec) => ({
+    ...spec,
+    read: (view) => (roles.includes(view.mode) ? spec.read(view) : NOTHING),
+  }));
+}
 
-const asLearner = (spec: MetricSpec): MetricSpec => ({
-  ...spec,
-  read: (view: MetricView) => {
-    return view.mode === 'follower' || view.mode === 'observer' ? spec.read(view) : NOTHING;
-  },
-});
+const WATCH_EVENTS = [
+  ['node_created_watch_count', 'NodeCreated', EventType.NODE_CREATED],
+  ['node_deleted_watch_count', 'NodeDeleted', EventType.NODE_DELETED],
+  ['node_changed_watch_count', 'NodeDataChanged', EventType.NODE_DATA_CHANGED],
+  ['node_children_watch_count', 'NodeChildrenChanged', EventType.NODE_CHILDREN_CHANGED],
+] as const;
 
 const MEASURED: readonly MetricSpec[] = [
   // Ordering.
@@ -125,45 +125,42 @@ const MEASURED: readonly MetricSpec[] = [
     'Time from the creation of a transaction until this server commits it, in ms',
     (s) => s.propagationMs,
   ),
-  inRole(
-    'leader',
+  ...inRoles(
+    ['leader'],
     detailed(
       'quorum_ack_latency',
       'Time from the creation of a transaction until a quorum acknowledges it, in ms',
       (s) => s.propagationMs,
     ),
   ),
-  asLearner(
+  ...inRoles(
+    ['follower', 'observer'],
     detailed(
       'commit_propagation_latency',
       'Time from the creation of a transaction until this learner commits it, in ms',
       (s) => s.propagationMs,
     ),
-  ),
-  asLearner(
     detailed(
       'proposal_latency',
       'Time from the creation of a transaction until this learner receives the PROPOSAL, in ms',
       (s) => s.proposalMs,
     ),
-  ),
-  asLearner(
     detailed(
       'proposal_ack_creation_latency',
       'Time from the creation of a transaction until this learner acknowledges it, in ms',
       (s) => s.ackMs,
     ),
   ),
-  inRole(
-    'follower',
+  ...inRoles(
+    ['follower'],
     summary(
       'follower_sync_time',
       'Time that this follower took to sync with the leader, in ms',
       (s) => s.syncTimeMs,
     ),
   ),
-  inRole(
-    'observer',
+  ...inRoles(
+    ['observer'],
     summary(
       'observer_sync_time',
       'Time that this observer took to sync with the leader, in ms',
@@ -250,17 +247,8 @@ const MEASURED: readonly MetricSpec[] = [
     'Connections closed because the server was not serving',
     (s) => s.closedNotServingCount,
   ),
-  summary('node_created_watch_count', 'Watches triggered by NodeCreated events', (s) =>
-    firedBy(s, EventType.NODE_CREATED),
-  ),
-  summary('node_deleted_watch_count', 'Watches triggered by NodeDeleted events', (s) =>
-    firedBy(s, EventType.NODE_DELETED),
-  ),
-  summary('node_changed_watch_count', 'Watches triggered by NodeDataChanged events', (s) =>
-    firedBy(s, EventType.NODE_DATA_CHANGED),
-  ),
-  summary('node_children_watch_count', 'Watches triggered by NodeChildrenChanged events', (s) =>
-    firedBy(s, EventType.NODE_CHILDREN_CHANGED),
+  ...WATCH_EVENTS.map(([name, event, type]) =>
+    summary(name, `Watches triggered by ${event} events`, (s) => s.firedWatches[type]),
   ),
   ...OPERATIONS.map(([name, ...opcodes]) =>
     counter(`op_count_${name}`, `Client requests of type ${name}`, (s) => s.operations.of(opcodes)),
@@ -351,10 +339,6 @@ const ABSENT: readonly (readonly [
     '',
   ],
 ];
-
-function firedBy({ firedWatches }: ServerStats, type: keyof ServerStats['firedWatches']): Summary {
-  return firedWatches[type];
-}
 
 const words = (text: string): string[] => text.split(' ').filter(Boolean);
 
