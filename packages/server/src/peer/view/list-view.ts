@@ -11,9 +11,8 @@ import type { ClientConnection } from '../clients/client-connection.ts';
 import type { Clients } from '../clients/clients.ts';
 import type { SessionTracker } from '../clients/session-tracker.ts';
 import type { ServerContext } from '../context/server-context.ts';
-import type { LongWordView } from './long-words.ts';
 
-export class ListView implements LongWordView {
+export class ListView {
   readonly #server: ServerContext;
   readonly #clients: Clients;
 
@@ -45,14 +44,17 @@ export class ListView implements LongWordView {
     return this.#server.wallMs();
   }
 
+  /** Wall-clock ms as Java prints a date. */
   dateText(wallMs: number): string {
     return this.#server.config.dateText(wallMs);
   }
 
+  /** The tracker of global sessions; null on a learner. */
   get sessionTracker(): SessionTracker | null {
     return this.#clients.order?.sessionTracker ?? null;
   }
 
+  /** Null where there are no local sessions. */
   get localTracker(): SessionTracker | null {
     return this.#clients.locals.tracker;
   }

@@ -9,14 +9,11 @@
  */
 
 import { int64Hex, printable, zxidToHex } from '@zabra/protocol';
-import type { DigestLog } from '../../ops/digest-log.ts';
-import type { DataTree } from '../../tree/data-tree.ts';
-import type { SessionTable } from '../../tree/session-table.ts';
-import type { WatchReport } from '../../tree/watch-report.ts';
 import type { ClientConnection } from '../clients/client-connection.ts';
 import { SESSIONLESS_TIMEOUT_MS } from '../clients/client-connections.ts';
 import type { SessionTracker } from '../clients/session-tracker.ts';
 import { VALUE_BYTES_MAX, VALUE_LENGTH_MAX } from '../context/text-limits.ts';
+import type { ListView } from './list-view.ts';
 
 /** ZooKeeper keeps connections in buckets of this width (`nio.sessionlessCnxnTimeout`). */
 const CONNECTION_BUCKET_MS = SESSIONLESS_TIMEOUT_MS;
@@ -24,24 +21,7 @@ const CONNECTION_BUCKET_MS = SESSIONLESS_TIMEOUT_MS;
 /** Examining this many paths takes about as long as writing a line. */
 const PATHS_PER_PIECE = 8;
 
-export interface LongWordView {
-  readonly nowMs: number;
-  readonly wallMs: number;
-  /** Wall-clock ms as Java prints a date. */
-  dateText(wallMs: number): string;
-  connections(): IterableIterator<ClientConnection>;
-  readonly connectionCount: number;
-  connection(id: number): ClientConnection | undefined;
-  /** The tracker of global sessions; null on a learner. */
-  readonly sessionTracker: SessionTracker | null;
-  /** Null where there are no local sessions. */
-  readonly localTracker: SessionTracker | null;
-  readonly sessions: SessionTable;
-  readonly digests: DigestLog;
-  readonly tree: DataTree;
-  readonly dataWatchCount: number;
-  watchReport(): WatchReport;
-}
+export type LongWordView = Pick<ListView, keyof ListView>;
 
 export type Pieces = Generator<string, void, void>;
 
