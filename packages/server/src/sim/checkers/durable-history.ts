@@ -48,8 +48,6 @@ export class DurableHistory {
   currentEpoch = 0;
   /** The zxid of the newest snapshot; 0 if there is none. */
   snapshotZxid = 0;
-  /** The zxids of all snapshots. */
-  #snapshotZxids: number[] = [];
   #intent: Intent | null = null;
   readonly #disk: SimDisk;
   readonly #onEntry: OnEntry;
@@ -89,8 +87,7 @@ export class DurableHistory {
     const intent = this.#intent;
     const isGoing = intent !== null && (intent.kind === 'install' || zxid > intent.zxid);
     if (isGoing || this.snapshotZxid >= zxid) return -1;
-    let last = 0;
-    for (const base of this.#snapshotZxids) if (base < zxid && base > last) last = base;
+    let last = this.snapshotZxid;
     for (const logged of this.zxids) if (logged < zxid && logged > last) last = logged;
     return last;
   }
@@ -149,7 +146,6 @@ export class DurableHistory {
 
   #readSnapDirectory(): void {
     this.snapshotZxid = 0;
-    this.#snapshotZxids = [];
     this.acceptedEpoch = 0;
     this.currentEpoch = 0;
     this.#intent = null;
@@ -157,11 +153,7 @@ export class DurableHistory {
       if (name === 'acceptedEpoch') this.acceptedEpoch = readEpoch(file);
       else if (name === 'currentEpoch') this.currentEpoch = readEpoch(file);
       else if (name === INTENT_FILE) this.#intent = readIntent(durableReader(this.#disk));
-      else {
-        const zxid = nameZxid(name, 'snapshot.');
-        if (zxid >= 0) this.#snapshotZxids.push(zxid);
-        if (zxid > this.snapshotZxid) this.snapshotZxid = zxid;
-      }
+      else this.snapshotZxid = Math.max(this.snapshotZxid, nameZxid(name, 'snapshot.'));
     }
   }
 

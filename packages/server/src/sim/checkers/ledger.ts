@@ -29,6 +29,7 @@ import type { LocalSessionsPlan } from '../world/plan.ts';
 import type { Configurations } from './configurations.ts';
 import type { DurableHistory } from './durable-history.ts';
 import { validateReconfig } from './reconfig-checker.ts';
+import { lastUpTo } from './tree-history.ts';
 import { TreeModel } from './tree-model.ts';
 import { parseTxn, type Txn } from './txn.ts';
 import { expectThat } from './violation.ts';
@@ -46,6 +47,8 @@ export interface IssuedRequest {
   /** The stat after each of its operations. */
   stats: readonly (Stat | null)[];
 }
+
+type Commit = { readonly zxid: number; readonly digest: number };
 
 export type FindRequest = (session: string, cxid: number) => IssuedRequest | null;
 
@@ -69,8 +72,7 @@ export class Ledger {
   readonly #findRequest: FindRequest;
   readonly #onCommitted: OnCommitted;
   /** Ascending zxids, and the tree's digest after each. */
-  readonly #committed: number[] = [0];
-  readonly #digests: number[];
+  readonly #committed: Commit[] = [{ zxid: 0, digest: this.model.digest }];
   /** Maps the first zxid of an epoch to its predecessor, if a log has revealed it. */
   readonly #previous = new Map<number, number>();
   /** Session and cxid of every committed write. */
@@ -90,11 +92,10 @@ export class Ledger {
     this.localSessions = localSessions;
     this.#findRequest = findRequest;
     this.#onCommitted = onCommitted;
-    this.#digests = [this.model.digest];
   }
 
   get lastCommittedZxid(): number {
-    return this.#committed.at(-1) as number;
+    return (this.#committed.at(-1) as Commit).zxid;
   }
 
   get committedCount(): number {
@@ -103,7 +104,7 @@ export class Ledger {
 
   /** The newest committed zxid that is not above the given one. */
   committedUpTo(zxid: number): number {
-    return this.#committed[this.#indexUpTo(zxid)] as number;
+    return this.#committed[lastUpTo(this.#committed, zxid)]?.zxid as number;
   }
 
   isCommitted(zxid: number): boolean {
@@ -181,7 +182,7 @@ export class Ledger {
 
   /** Checks the digest that a serving server reports for its state at `zxid`. */
   checkDigest(sid: number, zxid: number, digest: string): void {
-    const wanted = (this.#digests[this.#indexUpTo(zxid)] as number).toString(16);
+    const wanted = (this.#committed[lastUpTo(this.#committed, zxid)] as Commit).digest.toString(16);
     expectThat(
       wanted === digest,
       AGREEMENT,
@@ -202,8 +203,7 @@ export class Ledger {
     this.configurations.onCommitted(zxid);
     const stats = this.model.apply(txn);
     if (issued !== null) issued.stats = stats;
-    this.#committed.push(zxid);
-    this.#digests.push(this.model.digest);
+    this.#committed.push({ zxid, digest: this.model.digest });
     this.#onCommitted(txn);
   }
 
@@ -235,18 +235,6 @@ export class Ledger {
     const where = () => `${zxidToHex(zxid)} is write ${place} of session ${session}, after ${last}`;
     expectThat(place > last, FIFO, where);
     this.#lastPlaces.set(session, place);
-  }
-
-  #indexUpTo(zxid: number): number {
-    const committed = this.#committed;
-    let low = 0;
-    let high = committed.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((committed[middle] as number) <= zxid) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
   }
 }
 

@@ -53,8 +53,7 @@ export class TreeHistory {
   /** The znode right after that zxid. */
   at(path: string, zxid: number): ModelNode | null {
     const versions = this.#paths.get(path)?.versions ?? [];
-    const index = lastUpTo(versions, zxid);
-    return index < 0 ? null : ((versions[index] as Version).node as ModelNode | null);
+    return versions[lastUpTo(versions, zxid)]?.node ?? null;
   }
 
   childrenAt(path: string, zxid: number): Set<string> {
@@ -107,7 +106,7 @@ export class TreeHistory {
 }
 
 /** Index of the last item with a zxid up to the given one; -1 when there is none. */
-function lastUpTo(items: readonly { readonly zxid: number }[], zxid: number): number {
+export function lastUpTo(items: readonly { readonly zxid: number }[], zxid: number): number {
   let low = 0;
   let high = items.length;
   while (low < high) {

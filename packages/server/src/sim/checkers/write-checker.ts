@@ -158,10 +158,7 @@ export function describe(request: Request): string {
 
 /** Codes before the failed operation are 0, after it -2. */
 function checkMultiErrors(verdicts: readonly Verdict[], txn: Txn, where: string): void {
-  const failedIndex = verdicts.findIndex(({ code }) => code !== ErrorCode.OK);
-  const wanted = verdicts.map(({ code }, index) =>
-    index <= failedIndex ? code : ErrorCode.RUNTIMEINCONSISTENCY,
-  );
+  const wanted = verdicts.map(({ code }) => code);
   const isSame = txn.errs.length === wanted.length && wanted.every((c, i) => c === txn.errs[i]);
   expectThat(isSame, PROPERTY, `${where} has codes [${txn.errs}], expected [${wanted}]`);
 }
