@@ -38,28 +38,6 @@ const OTHER_ACL: readonly Acl[] = [
 /** How many sequential znodes are remembered, so that later operations can delete them. */
 const REMEMBERED_MAX = 40;
 
-type Draw = (operations: Operations) => Request;
-
-/** The operation generators, in the order of the plan's weights. */
-const DRAWS: readonly Draw[] = [
-  (o) => o.create(CreateMode.PERSISTENT, OpCode.create),
-  (o) => o.create(CreateMode.EPHEMERAL, OpCode.create2),
-  (o) => o.create(CreateMode.PERSISTENT_SEQUENTIAL, OpCode.create2),
-  (o) => o.create(CreateMode.EPHEMERAL_SEQUENTIAL, OpCode.create),
-  (o) => o.createParent(),
-  (o) => o.setData(),
-  (o) => o.setData(),
-  (o) => o.delete(),
-  (o) => o.deleteRemembered(),
-  (o) => o.multi(),
-  (o) => o.setAcl(),
-  (o) => o.getData(),
-  (o) => o.exists(),
-  (o) => o.getChildren(),
-  (o) => o.getAcl(),
-  (o) => o.sync(),
-];
-
 export class Operations {
   readonly #prng: Prng;
   readonly #options: WorkloadOptions;
@@ -67,6 +45,26 @@ export class Operations {
   readonly #remembered: string[] = [];
   /** Versions seen in reads, so that some conditional writes succeed. */
   readonly #versions = new Map<string, number>();
+
+  /** The operation generators, in the order of the plan's weights. */
+  readonly #draws: readonly (() => Request)[] = [
+    () => this.#create(CreateMode.PERSISTENT, OpCode.create, this.#path()),
+    () => this.#create(CreateMode.EPHEMERAL, OpCode.create2, this.#path()),
+    () => this.#create(CreateMode.PERSISTENT_SEQUENTIAL, OpCode.create2, `${this.#parent()}/s-`),
+    () => this.#create(CreateMode.EPHEMERAL_SEQUENTIAL, OpCode.create, `${this.#parent()}/s-`),
+    () => this.#create(CreateMode.PERSISTENT, OpCode.create, this.#parent()),
+    () => this.#setData(),
+    () => this.#setData(),
+    () => this.#delete(),
+    () => this.#deleteRemembered(),
+    () => this.#multi(),
+    () => this.#setAcl(),
+    () => this.#read(GetDataRequest, this.#path()),
+    () => this.#read(ExistsRequest, this.#path()),
+    () => this.#read(GetChildrenRequest, this.#prng.chance(1, 6) ? '/' : this.#parent()),
+    () => new GetACLRequest(this.#path()),
+    () => new SyncRequest(this.#parent()),
+  ];
 
   constructor(prng: Prng, options: WorkloadOptions) {
     this.#prng = prng;
@@ -78,9 +76,9 @@ export class Operations {
     let drawn = this.#prng.below(this.#weightSum);
     for (const [index, weight] of this.#options.weights.entries()) {
       drawn -= weight;
-      if (drawn < 0) return (DRAWS[index] as Draw)(this);
+      if (drawn < 0) return (this.#draws[index] as () => Request)();
     }
-    return this.sync();
+    return new SyncRequest(this.#parent());
   }
 
   /** Records what a reply reveals, for use in later operations. */
@@ -95,64 +93,38 @@ export class Operations {
     }
   }
 
-  create(mode: CreateMode, op: OpCode): Request {
-    const isSequential = mode >= CreateMode.PERSISTENT_SEQUENTIAL;
-    const path = isSequential ? `${this.#parent()}/s-` : this.#path();
+  #create(mode: CreateMode, op: OpCode, path: string): Request {
     return new CreateRequest(op, path, this.#data(), OPEN_ACL_UNSAFE, mode);
   }
 
-  createParent(): Request {
-    const mode = CreateMode.PERSISTENT;
-    return new CreateRequest(OpCode.create, this.#parent(), this.#data(), OPEN_ACL_UNSAFE, mode);
-  }
-
-  setData(): Request {
+  #setData(): Request {
     const path = this.#prng.chance(1, 8) ? this.#parent() : this.#path();
     return new SetDataRequest(path, this.#data(), this.#version(path));
   }
 
-  delete(): Request {
+  #delete(): Request {
     const path = this.#prng.chance(1, 10) ? this.#parent() : this.#path();
     return new DeleteRequest(path, this.#version(path));
   }
 
-  deleteRemembered(): Request {
+  #deleteRemembered(): Request {
     const index = this.#prng.below(Math.max(this.#remembered.length, 1));
     const [path = this.#path()] = this.#remembered.splice(index, 1);
     return new DeleteRequest(path, -1);
   }
 
-  multi(): Request {
+  #multi(): Request {
     const count = 1 + this.#prng.below(4);
     return new MultiRequest(Array.from({ length: count }, () => this.#multiOp()));
   }
 
-  setAcl(): Request {
+  #setAcl(): Request {
     const acl = this.#prng.pick([OPEN_ACL_UNSAFE, OTHER_ACL]);
     return new SetACLRequest(this.#path(), acl, this.#prng.chance(3, 4) ? -1 : 0);
   }
 
-  getData(): Request {
-    const path = this.#path();
-    return new GetDataRequest(path, this.#watch(path));
-  }
-
-  exists(): Request {
-    const path = this.#path();
-    return new ExistsRequest(path, this.#watch(path));
-  }
-
-  getChildren(): Request {
-    const path = this.#prng.chance(1, 6) ? '/' : this.#parent();
-    return new GetChildrenRequest(path, this.#watch(path));
-  }
-
-  getAcl(): Request {
-    return new GetACLRequest(this.#path());
-  }
-
-  sync(): Request {
-    return new SyncRequest(this.#parent());
+  #read(Read: new (path: string, watch: ModelWatch | null) => Request, path: string): Request {
+    return new Read(path, this.#prng.chance(1, 3) ? new ModelWatch(path) : null);
   }
 
   #multiOp(): MultiOp {
@@ -187,10 +159,6 @@ export class Operations {
   #version(path: string): number {
     if (this.#prng.chance(2, 3)) return -1;
     return this.#versions.get(path) ?? this.#prng.below(3);
-  }
-
-  #watch(path: string): ModelWatch | null {
-    return this.#prng.chance(1, 3) ? new ModelWatch(path) : null;
   }
 
   #data(): Uint8Array | null {
