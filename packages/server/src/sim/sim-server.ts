@@ -9,7 +9,7 @@ import { assert } from '@zabra/protocol';
 import type { DiskReader, DiskRequest } from '../log/disk.ts';
 import type { Machine } from '../peer/api/machine.ts';
 import type { Exit, LogEvent } from '../peer/api/ready.ts';
-import { type PaceOptions, ProcessLife } from './world/process-life.ts';
+import { type LifeObserver, type PaceOptions, ProcessLife } from './world/process-life.ts';
 import { SimConfigStore } from './world/sim-config-store.ts';
 import { type DiskOptions, SimDisk } from './world/sim-disk.ts';
 import type { SimWorld } from './world/sim-net.ts';
@@ -151,16 +151,15 @@ export class SimServer<M extends Machine> {
     this.#observer.onEnded(this, exit);
   }
 
-  #lifeObserver() {
+  #lifeObserver(): LifeObserver {
     const observer = this.#observer;
     return {
       onTurnEnd: () => observer.onTurnEnd(this),
-      onSubmitted: (request: DiskRequest) => observer.onSubmitted(this, request),
-      onStored: (request: DiskRequest, error: string | null) =>
-        observer.onStored(this, request, error),
-      onEvent: (event: LogEvent) => observer.onEvent(this, event),
-      onExit: (exit: Exit) => this.#end(exit),
-      onThrown: (error: unknown) => {
+      onSubmitted: (request) => observer.onSubmitted(this, request),
+      onStored: (request, error) => observer.onStored(this, request, error),
+      onEvent: (event) => observer.onEvent(this, event),
+      onExit: (exit) => this.#end(exit),
+      onThrown: (error) => {
         observer.onThrown(this, error);
         this.#end(null);
       },

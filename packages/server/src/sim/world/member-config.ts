@@ -77,16 +77,6 @@ function memberLine(sid: number, role: Member['role']): Member {
   };
 }
 
-function sessionConfig({ tickTimeMs, localSessions, readOnlyAfterMs }: Plan) {
-  return {
-    minSessionTimeoutMs: 2 * tickTimeMs,
-    maxSessionTimeoutMs: 20 * tickTimeMs,
-    localSessionsEnabled: localSessions !== 'none',
-    localSessionsUpgradingEnabled: localSessions === 'upgrading',
-    readOnlyAfterMs,
-  };
-}
-
 /** A plan with one voter and no reconfiguration runs a standalone server. */
 // oxlint-disable-next-line max-lines-per-function -- one table
 export function peerConfig(
@@ -95,7 +85,7 @@ export function peerConfig(
   proposed: EnsembleConfig | null,
   plan: Plan,
 ): PeerConfig {
-  const { tickTimeMs } = plan;
+  const { tickTimeMs, localSessions, readOnlyAfterMs } = plan;
   const isChanging = plan.changes.everyUs > 0;
   const own = memberOf(ensemble, sid) ?? (proposed === null ? null : memberOf(proposed, sid));
   return {
@@ -106,7 +96,11 @@ export function peerConfig(
     tickTimeMs,
     initLimitTicks: plan.initLimitTicks,
     syncLimitTicks: plan.syncLimitTicks,
-    ...sessionConfig(plan),
+    minSessionTimeoutMs: 2 * tickTimeMs,
+    maxSessionTimeoutMs: 20 * tickTimeMs,
+    localSessionsEnabled: localSessions !== 'none',
+    localSessionsUpgradingEnabled: localSessions === 'upgrading',
+    readOnlyAfterMs,
     maxClientCnxns: 60,
     maxCnxns: 0,
     globalOutstandingLimit: 1000,

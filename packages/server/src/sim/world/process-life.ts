@@ -7,7 +7,6 @@
  * machine.
  */
 
-import type { Prng } from '@zabra/protocol';
 import type { DiskRequest } from '../../log/disk.ts';
 import type { Machine } from '../../peer/api/machine.ts';
 import {
@@ -19,10 +18,10 @@ import {
   type LogEvent,
   type Output,
 } from '../../peer/api/ready.ts';
-import type { Planned, SimClock } from './sim-clock.ts';
+import type { Planned } from './sim-clock.ts';
 import type { SimConfigStore } from './sim-config-store.ts';
 import type { SimDisk } from './sim-disk.ts';
-import type { Endpoint, EndpointOwner, SimNet } from './sim-net.ts';
+import type { Endpoint, EndpointOwner, SimWorld } from './sim-net.ts';
 
 /** A turn happens at least this often. */
 const TURN_US_MAX = 20_000;
@@ -58,14 +57,11 @@ export interface LifeObserver {
   onThrown(error: unknown): void;
 }
 
-export interface LifeWorld {
-  readonly clock: SimClock;
-  readonly net: SimNet;
+export interface LifeWorld extends SimWorld {
   readonly disk: SimDisk;
   readonly configs: SimConfigStore;
   readonly host: string;
   readonly watch: Watch;
-  readonly prng: Prng;
   /** The current pace; a healed host is fast again. */
   readonly pace: () => PaceOptions;
 }
