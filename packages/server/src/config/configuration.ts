@@ -68,12 +68,8 @@ export function note(level: LogEvent['level'], message: string): LogEvent {
 }
 
 function shortForm(words: readonly string[]): readonly Property[] {
-  const [port = '', dataDir = '', tickTime, maxClientCnxns = '0'] = words;
-  const entries = [
-    ['clientPort', port],
-    ['dataDir', dataDir],
-    ['maxClientCnxns', maxClientCnxns],
-    ...(tickTime === undefined ? [] : [['tickTime', tickTime]]),
-  ];
-  return entries.map(([key = '', value = '']) => ({ key, value, raw: '', line: 0 }));
+  const [clientPort = '', dataDir = '', tickTime, maxClientCnxns = '0'] = words;
+  const entries = Object.entries({ clientPort, dataDir, maxClientCnxns });
+  if (tickTime !== undefined) entries.push(['tickTime', tickTime]);
+  return entries.map(([key, value]) => ({ key, value, raw: '', line: 0 }));
 }

@@ -26,11 +26,11 @@ export class LogFiles {
       appender.warn('another appender writes the same file; using the settings of that appender');
       return earlier;
     }
-    const collides = this.#plans.some((other) => sharesArchives(other, plan));
-    if (collides && plan.path !== null) {
+    const collides = plan.path !== null && this.#plans.some((other) => sharesArchives(other, plan));
+    if (collides) {
       appender.warn('another appender has the same archive names, so this file is not rolled');
     }
-    const added = collides && plan.path !== null ? { ...plan, rolling: null } : plan;
+    const added = collides ? { ...plan, rolling: null } : plan;
     this.#plans.push(added);
     return added;
   }

@@ -92,13 +92,7 @@ class LogbackFile {
       throw new Error(`the top-level element is <${top.raw.name}>, expected <${topName}>`);
     }
     this.#documents.push(top);
-    for (const element of top.children()) {
-      try {
-        this.#readElement(element, chain);
-      } catch (error) {
-        element.ignore((error as Error).message);
-      }
-    }
+    readEach(top.children(), (element) => this.#readElement(element, chain));
     return top;
   }
 
@@ -152,13 +146,7 @@ class LogbackFile {
 
   /** Properties are global, even if they are declared inside another element. */
   #readNestedProperties(parent: LogElement): void {
-    for (const element of parent.descendants(PROPERTY_NAMES)) {
-      try {
-        this.#readProperty(element);
-      } catch (error) {
-        element.ignore((error as Error).message);
-      }
-    }
+    readEach(parent.descendants(PROPERTY_NAMES), (element) => this.#readProperty(element));
   }
 
   #include(element: LogElement, chain: readonly string[]): void {
@@ -234,6 +222,17 @@ class LogbackFile {
 export function pathOfUrl(url: string): string {
   const file = url.replace(/^file:(?:\/\/(?:localhost)?(?=\/))?/, '');
   return file === url || fs.existsSync(file) ? file : orElse(file, () => decodeURI(file));
+}
+
+/** An element that cannot be read is ignored with a warning. */
+function readEach(elements: readonly LogElement[], read: (element: LogElement) => void): void {
+  for (const element of elements) {
+    try {
+      read(element);
+    } catch (error) {
+      element.ignore((error as Error).message);
+    }
+  }
 }
 
 function loggerName(element: LogElement): string | undefined {
