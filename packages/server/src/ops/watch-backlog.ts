@@ -12,6 +12,7 @@
 
 import type { Acl } from '@zabra/protocol';
 import type { WatchSite, WatchTable } from '../tree/watch-table.ts';
+import { FiringIndex } from './firing-index.ts';
 
 /** One change of one path. */
 export interface Firing {
@@ -40,12 +41,14 @@ const TURN_COST = 8_000;
 const DOUBLING_MS = 1000;
 const DOUBLINGS_MAX = 6;
 const PROBED_CHANGES = 256;
-/** For a watcher of few paths, changes are looked up by watch, unless more than this many match. */
-const COLLECTED_MAX = 4096;
 /** The memory of one change, including its site and its index entry. */
 const FIRING_BYTES = 400;
+/** The memory of one ACL entry without its ID. */
+const ACL_ENTRY_BYTES = 100;
 
 export class WatchBacklog {
+  /** Called with the number of watches or changes that are examined without an event. */
+  onLookups: (count: number) => void = () => undefined;
   readonly #watches: WatchTable;
   readonly #tell: (watcherId: number, firing: Firing) => void;
   readonly #costMax: number;
@@ -56,8 +59,11 @@ export class WatchBacklog {
   #firings: Firing[] = [];
   #first = 0;
   #pathLength = 0;
-  /** Maps the ref of a watched path to the numbers of its changes, up to `#indexedTo`. */
-  readonly #byRef = new Map<number, number[]>();
+  /** The ACLs that the changes retain. The tree may no longer use them. */
+  readonly #acls = new Set<readonly Acl[]>();
+  #aclBytes = 0;
+  /** Covers the changes before `#indexedTo`. */
+  readonly #index = new FiringIndex();
   #indexedTo = 0;
   /** The current round, which delivers all changes before `#goal` to all watchers. */
   #round: IterableIterator<Cursor> | null = null;
@@ -95,12 +101,19 @@ export class WatchBacklog {
 
   add(firing: Firing): void {
     this.#firings.push(firing);
-    this.#pathLength += firing.path.length;
+    this.#count(firing);
+  }
+
+  #count({ path, acl }: Firing): void {
+    this.#pathLength += path.length;
+    if (acl === null || this.#acls.has(acl)) return;
+    this.#acls.add(acl);
+    for (const { id } of acl) this.#aclBytes += ACL_ENTRY_BYTES + (id?.length ?? 0);
   }
 
   /** The backlog's approximate heap size. */
   get bytes(): number {
-    return this.#firings.length * FIRING_BYTES + this.#pathLength;
+    return this.#firings.length * FIRING_BYTES + this.#pathLength + this.#aclBytes;
   }
 
   /** Delivers all pending events, regardless of the budget. */
@@ -181,11 +194,13 @@ export class WatchBacklog {
   /** Called when all changes from before the round have been delivered to all watchers. */
   #endRound(): void {
     this.#round = null;
-    for (const { path } of this.#firings.splice(0, this.#goal - this.#first)) {
-      this.#pathLength -= path.length;
-    }
+    this.#firings.splice(0, this.#goal - this.#first);
+    this.#pathLength = 0;
+    this.#aclBytes = 0;
+    this.#acls.clear();
+    for (const firing of this.#firings) this.#count(firing);
     this.#first = this.#goal;
-    this.#byRef.clear();
+    this.#index.clear();
     this.#indexedTo = this.#first;
   }
 
@@ -198,13 +213,16 @@ export class WatchBacklog {
       return 0;
     }
     if (watchCount < end - cursor.next) {
+      this.onLookups(watchCount);
       const met = this.#collect(cursor);
       if (met !== null) return watchCount + this.#tellMet(cursor, met, costMax);
     }
     let cost = 0;
     let number = cursor.next;
-    for (; number < end && cost < costMax; number++) cost += this.#meet(cursor, number, cost);
-    cursor.next = number;
+    for (; number < end && cost < costMax && !cursor.hasLeft; number++) {
+      cost += this.#meet(cursor, number, cost);
+    }
+    cursor.next = cursor.hasLeft ? end : number;
     return cost;
   }
 
@@ -228,34 +246,20 @@ export class WatchBacklog {
   #meet({ watcherId, hasLeft }: Cursor, number: number, before: number): number {
     if (hasLeft) return LOOK_COST;
     const firing = this.#firings[number - this.#first] as Firing;
-    if (!this.#watches.fireFor(watcherId, firing.type, firing.site)) return LOOK_COST;
+    if (!this.#watches.fireFor(watcherId, firing.type, firing.site)) {
+      this.onLookups(1);
+      return LOOK_COST;
+    }
     this.#tell(watcherId, firing);
     return before < EVENT_COST ? EVENT_COST + WRITE_COST : EVENT_COST;
   }
 
   /** Returns the numbers of the changes that affect the watcher, in order, or null if too many. */
   #collect({ watcherId, next }: Cursor): number[] | null {
-    this.#index();
-    const met: number[] = [];
-    this.#watches.forEachPathOf(watcherId, (ref) => {
-      if (met.length > COLLECTED_MAX) return;
-      for (const number of this.#byRef.get(ref) ?? []) if (number >= next) met.push(number);
-    });
-    return met.length > COLLECTED_MAX ? null : met.sort((a, b) => a - b);
-  }
-
-  #index(): void {
-    const end = this.#end;
-    for (; this.#indexedTo < end; this.#indexedTo++) {
-      const { ref, above } = (this.#firings[this.#indexedTo - this.#first] as Firing).site;
-      if (ref !== 0) this.#indexAt(ref);
-      for (const aboveRef of above) this.#indexAt(aboveRef);
+    for (const end = this.#end; this.#indexedTo < end; this.#indexedTo++) {
+      const { type, site } = this.#firings[this.#indexedTo - this.#first] as Firing;
+      this.#index.add(this.#indexedTo, type, site);
     }
-  }
-
-  #indexAt(ref: number): void {
-    const numbers = this.#byRef.get(ref);
-    if (numbers === undefined) this.#byRef.set(ref, [this.#indexedTo]);
-    else numbers.push(this.#indexedTo);
+    return this.#index.find(this.#watches, watcherId, next);
   }
 }

@@ -10,6 +10,8 @@
 import { type Acl, assert, EventType, type Id, parentPath } from '@zabra/protocol';
 import type { DataTree } from '../tree/data-tree.ts';
 import type { WatchTable } from '../tree/watch-table.ts';
+import type { BulkWork } from './bulk-work.ts';
+import { EventFilter } from './event-filter.ts';
 import type { StateOptions } from './state-options.ts';
 import { WatchBacklog } from './watch-backlog.ts';
 import type { Watcher } from './watcher.ts';
@@ -21,12 +23,20 @@ const EVENTS_AT_ONCE_MAX = 256;
 const BACKLOG_BYTES_MAX = 256 << 20;
 /** The size of an event frame without its path. */
 const EVENT_BYTES = 32;
+/** Work is measured in lookups of a watch. Checking an ACL entry may parse an IP address. */
+const EVENT_WORK = 8;
+const ACL_ENTRY_WORK = 16;
+/** The work of one turn beyond which flooded watchers are disconnected: a second or two. */
+const TURN_WORK_MAX = 2_000_000 * EVENT_WORK;
+/** This much work counts as one operation in `BulkWork`, which detects a slow turn. */
+const OPERATION_WORK = 1024;
 
 /** The state that determines which paths are watched and who may read them. */
 export interface WatchedState {
   readonly options: Pick<StateOptions, 'eventsAtOnceMax'>;
   readonly watches: WatchTable;
   readonly tree: DataTree;
+  readonly bulk: BulkWork;
   /** The memory available for the backlog and for the output of flushing it. */
   readonly replyRoomBytes?: number;
   aclOf(ref: number): readonly Acl[] | null;
@@ -40,11 +50,13 @@ export class WatchEvents {
   readonly #eventsAtOnceMax: number;
   /** What is left of `#eventsAtOnceMax` in this turn. */
   #eventsLeft: number;
-  #isFlushing = false;
-  /** The size of the events that flushes have written in this turn. */
-  #flushedBytes = 0;
-  #flushedWatcherId = -1;
-  /** The size of the events in this flush that the current watcher may not see. */
+  readonly #filter: EventFilter;
+  /** The size of the events in this turn, and the work of finding and delivering them. */
+  #turnBytes = 0;
+  #turnWork = 0;
+  #unreportedWork = 0;
+  #lastWatcherId = -1;
+  /** The size of the events in this turn that the last watcher may not see. */
   #hiddenBytes = 0;
   /** Created once, so that a trigger allocates no closure. The fields below are its arguments. */
   readonly #visit: (watcherId: number) => void;
@@ -63,6 +75,12 @@ export class WatchEvents {
     this.#database = database;
     this.#backlog = new WatchBacklog(database.watches, (watcherId, { type, path, zxid, acl }) => {
       this.#deliver(watcherId, type, path, zxid, acl);
+    });
+    this.#backlog.onLookups = (count) => this.#charge(count);
+    this.#filter = new EventFilter((acl, identities) => {
+      // The first entry and identity are included in EVENT_WORK.
+      this.#charge(Math.max(0, acl.length - 1) * ACL_ENTRY_WORK + identities.length - 1);
+      return database.permitsRead(acl, identities);
     });
     this.#eventsAtOnceMax = database.options.eventsAtOnceMax ?? EVENTS_AT_ONCE_MAX;
     this.#eventsLeft = this.#eventsAtOnceMax;
@@ -106,7 +124,10 @@ export class WatchEvents {
   /** Call once per turn to deliver part of the backlog. Returns true if more remains. */
   work(nowMs: number): boolean {
     this.#eventsLeft = this.#eventsAtOnceMax;
-    this.#flushedBytes = 0;
+    this.#turnBytes = 0;
+    this.#turnWork = 0;
+    this.#hiddenBytes = 0;
+    this.#filter.clear();
     return this.#backlog.work(nowMs);
   }
 
@@ -170,10 +191,8 @@ export class WatchEvents {
     this.#backlog.add({ type: this.#type, path: this.#path, zxid: this.#zxid, acl, site });
     if (this.#backlog.bytes <= this.#roomBytes) return;
     // Flush in the middle of the transaction, because it may delete a million ephemerals.
-    this.#isFlushing = true;
-    this.#hiddenBytes = 0;
     this.#backlog.flush();
-    this.#isFlushing = false;
+    this.#filter.clear();
   }
 
   get #roomBytes(): number {
@@ -196,18 +215,28 @@ export class WatchEvents {
     const watcher = this.#watchers.get(watcherId);
     this.onFired(type);
     if (watcher === undefined) return;
-    const isVisible = acl !== null && this.#database.permitsRead(acl, watcher.identities);
+    const isVisible = acl !== null && this.#filter.permits(acl, watcher.identities);
     if (isVisible) watcher.onWatchEvent(type, path, zxid);
-    if (this.#isFlushing) this.#countFlushed(watcher, EVENT_BYTES + path.length, isVisible);
+    // Immediate deliveries have their own limit.
+    if (this.isBehind) this.#limitBurst(watcher, EVENT_BYTES + path.length, isVisible);
   }
 
-  /** Events hidden by an ACL take time too, so they count. A flush handles watchers one by one. */
-  #countFlushed(watcher: Watcher, bytes: number, isVisible: boolean): void {
-    if (watcher.watcherId !== this.#flushedWatcherId) this.#hiddenBytes = 0;
-    this.#flushedWatcherId = watcher.watcherId;
-    this.#flushedBytes += bytes;
+  #charge(work: number): void {
+    this.#turnWork += work;
+    this.#unreportedWork += work;
+    if (this.#unreportedWork < OPERATION_WORK) return;
+    this.#unreportedWork = 0;
+    this.#database.bulk.beforeOperation();
+  }
+
+  /** Events hidden by an ACL take time too, so they count. Watchers are handled one by one. */
+  #limitBurst(watcher: Watcher, bytes: number, isVisible: boolean): void {
+    if (watcher.watcherId !== this.#lastWatcherId) this.#hiddenBytes = 0;
+    this.#lastWatcherId = watcher.watcherId;
+    this.#charge(EVENT_WORK);
+    this.#turnBytes += bytes;
     if (!isVisible) this.#hiddenBytes += bytes;
-    if (this.#flushedBytes <= this.#roomBytes) return;
+    if (this.#turnBytes <= this.#roomBytes && this.#turnWork <= TURN_WORK_MAX) return;
     if (watcher.closeIfFlooded?.(this.#hiddenBytes) === true)
       this.#backlog.leave(watcher.watcherId);
   }

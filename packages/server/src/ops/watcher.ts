@@ -18,7 +18,7 @@ export interface Watcher {
    * transaction's, or ZXID_NONE for a synthetic event from setWatches. Must not re-enter the state.
    */
   onWatchEvent(type: number, path: string, zxid: number): void;
-  /** Called when memory is full. Disconnects the watcher and returns true if it has many events. */
+  /** Called in a large burst. Disconnects the watcher and returns true if it has many events. */
   closeIfFlooded?(hiddenBytes: number): boolean;
   /**
    * Appends immutable bytes to the reply in `w` by reference. False if that is not possible: the

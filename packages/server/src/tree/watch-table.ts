@@ -234,9 +234,11 @@ export class WatchTable {
   }
 
   /** Visits the watcher's paths, as the refs used in `WatchSite`. */
-  forEachPathOf(watcherId: number, visit: (ref: number) => void): void {
+  forEachPathOf(watcherId: number, visit: (ref: number, modes: number) => void): void {
     const records = this.#records;
-    this.#entries.get(watcherId)?.edges.forEach((edge) => visit(records.pathOf(edge)));
+    this.#entries
+      .get(watcherId)
+      ?.edges.forEach((edge) => visit(records.pathOf(edge), records.modes(edge)));
   }
 
   /** `modes` are bits of WatchMode; the visitor must not change the table. */
@@ -369,7 +371,7 @@ export class WatchTable {
 }
 
 /** The modes that an event of this type triggers. */
-function tableModesOf(type: number): number {
+export function tableModesOf(type: number): number {
   if (type === EventType.NODE_CHILDREN_CHANGED) return CHILD_TABLE_MODES;
   return type === EventType.NODE_DELETED ? DATA_TABLE_MODES | CHILD_TABLE_MODES : DATA_TABLE_MODES;
 }

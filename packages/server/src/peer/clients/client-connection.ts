@@ -204,7 +204,7 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
   closeIfFlooded(hiddenBytes: number): boolean {
     if (this.destroy) return true;
     if (this.bytes.position + hiddenBytes < FLOODED_BYTES_MIN) return false;
-    const why = 'its pending watch events use too much memory (see zabra.memoryLimit)';
+    const why = 'its pending watch events need too much time or memory (see zabra.memoryLimit)';
     this.#owner.ready.log('warn', 'main', 'Headroom', `Closing ${this.address}: ${why}`);
     this.#owner.stats.slowReaderCount++;
     this.closeNow();
