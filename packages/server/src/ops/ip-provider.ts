@@ -15,22 +15,27 @@ const IPV4_BYTES = 4;
 const IPV6_BYTES = 16;
 const IPV6_GROUPS = 8;
 const IPV6_GROUP_DIGITS_MAX = 4;
+/** Limits of each cache of parsed addresses. Only leading zeros can make a text longer. */
+const CACHED_COUNT_MAX = 1024;
+const CACHED_LENGTH_MAX = 64;
 
 export class IpProvider implements AuthProvider {
   readonly scheme = IP_SCHEME;
   readonly isAuthenticating = false;
+  readonly #prefixOf = cached(parsePrefix);
+  readonly #addressOf = cached(parseAddress);
 
   authenticate(_data: Uint8Array | null, identities: readonly Id[]): readonly Id[] {
     return identities.filter((identity) => identity.scheme === IP_SCHEME);
   }
 
   isValid(id: string): boolean {
-    return parsePrefix(id) !== null;
+    return this.#prefixOf(id) !== null;
   }
 
   matches(identity: string, aclId: string): boolean {
-    const prefix = parsePrefix(aclId);
-    const address = parseAddress(identity);
+    const prefix = this.#prefixOf(aclId);
+    const address = this.#addressOf(identity);
     if (prefix === null || address === null) return false;
     if (address.length !== prefix.address.length) return false;
     return equalBits(address, prefix.address, prefix.bits);
@@ -39,6 +44,19 @@ export class IpProvider implements AuthProvider {
   userName(identity: string): string {
     return identity;
   }
+}
+
+/** Parsing takes far longer than the rest of a permission check. */
+function cached<Result>(parse: (text: string) => Result): (text: string) => Result {
+  const results = new Map<string, Result>();
+  return (text) => {
+    const known = results.get(text);
+    if (known !== undefined) return known;
+    if (results.size >= CACHED_COUNT_MAX) results.clear();
+    const result = parse(text);
+    if (text.length <= CACHED_LENGTH_MAX) results.set(text, result);
+    return result;
+  };
 }
 
 interface Prefix {
