@@ -14,7 +14,8 @@ import { say } from '../terminal/exit.ts';
 import { Progress } from '../terminal/progress.ts';
 import { MovingError } from '../../subtree/comparison.ts';
 import { openTarget } from '../tree/open-tree.ts';
-import { insideFile, isExistingFile, refuseArchived } from '../tree/place.ts';
+import { refuseArchived } from '../tree/output-name.ts';
+import { insideFile, isExistingFile } from '../tree/place.ts';
 import { StoredTree } from '../../subtree/stored-tree.ts';
 import { type CopyFlags, copy } from '../tree/writing.ts';
 import { type FilesFlags, restoreFiles } from './first-files.ts';
@@ -28,8 +29,7 @@ const ADDRESS = /^(?:localhost|\d+(?:\.\d+){3})(?:[,/]|$)/;
 
 export async function restore(from: string, to: string, flags: RestoreFlags): Promise<void> {
   const whole = { file: from, path: '/' };
-  const { file, path } = fs.existsSync(from) ? whole : (insideFile(from) ?? whole);
-  const root = path.replace(/(?<=.)\/$/, '');
+  const { file, path: root } = fs.existsSync(from) ? whole : (insideFile(from) ?? whole);
   const isLive = /^[^/]*:\d+(?:[,/]|$)/.test(to) && !isExistingFile(to);
   if (!isLive && root !== '/') {
     throw new Error(`Cannot restore "${root}": a subtree can be restored only to running servers`);

@@ -18,7 +18,8 @@ import { readSnapshotFile } from '../../offline/snapshot-file.ts';
 import type { StoredState } from '../../offline/stored-history.ts';
 import { Deadline } from '../../remote/deadline.ts';
 import { takeCopy } from '../../remote/recorder/following.ts';
-import { checkOutputName, isExistingFile, isNamedAsFile } from '../tree/place.ts';
+import { checkOutputName } from '../tree/output-name.ts';
+import { isExistingFile, isNamedAsFile } from '../tree/place.ts';
 import { record, type ScheduleFlags } from './schedule.ts';
 
 export interface SaveFlags extends Omit<ScheduleFlags, 'schedule'>, Wanted {

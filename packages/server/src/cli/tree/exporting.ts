@@ -4,7 +4,7 @@ import { writeNewFile } from '../../host/new-file.ts';
 import { exportTree } from '../../subtree/export-file.ts';
 import type { Subtree } from '../../subtree/znode.ts';
 import { Progress } from '../terminal/progress.ts';
-import { checkOutputName } from './place.ts';
+import { checkOutputName } from './output-name.ts';
 
 export function exportToFile(
   subtree: Subtree,

@@ -32,11 +32,6 @@ export async function openSubtree(
   return { tree: await openLive(place, flags, readsAcls), root: place.path };
 }
 
-/** Converts `FILE` or `FILE:/path` to a location. */
-export function placeOfFile(text: string): string {
-  return text.includes(':/') && !fs.existsSync(text) ? text : `${text}:/`;
-}
-
 /** Throws if the location is not writable. */
 export async function openTarget(
   text: string,

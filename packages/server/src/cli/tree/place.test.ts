@@ -5,7 +5,9 @@ import fs from 'node:fs';
 import os from 'node:os';
 import process from 'node:process';
 import { it } from 'node:test';
-import { checkOutputName, parsePlace } from './place.ts';
+import { gzipSync } from 'node:zlib';
+import { checkOutputName } from './output-name.ts';
+import { parsePlace, placeOfFile } from './place.ts';
 
 const ROWS: readonly (readonly [text: string, servers: string, file: string, path: string])[] = [
   ['zk1:2181/app', 'zk1:2181', '', '/app'],
@@ -21,6 +23,10 @@ const ROWS: readonly (readonly [text: string, servers: string, file: string, pat
   ['./backup.yaml', '', './backup.yaml', '/'],
   ['../backups', '', '../backups', '/'],
   ['missing.yaml', '', 'missing.yaml', '/'],
+  ['./backups/:/app/', '', './backups/', '/app'],
+  ['./backup.yaml:/a/:/b', '', './backup.yaml', '/a/:/b'],
+  ['zk1:2181/a/:/b', 'zk1:2181', '', '/a/:/b'],
+  ['/:/b', '127.0.0.1:2181', '', '/:/b'],
   ['.', '', '.', '/'],
 ];
 
@@ -52,7 +58,21 @@ it('rejects a location that is both an address and a file, and unsafe output fil
     assert.throws(() => checkOutputName(name, false), /Cannot write/);
   }
   checkOutputName('a.snapshot', true);
+  const contents = { a: 'ZKSN', 'a.gz': gzipSync('ZKSN'), 'log.1': 'ZKLG', myid: '1' };
+  for (const [name, content] of Object.entries(contents)) {
+    fs.writeFileSync(name, content);
+    assert.throws(() => checkOutputName(name, false), /the file exists/);
+  }
+  checkOutputName('a.gz', true);
+  checkOutputName('at-10:00', false);
   fs.mkdirSync('archive');
+  for (const file of ['archive/', './archive/', `${directory}/archive/`]) {
+    assert.deepEqual(parsePlace(placeOfFile(file)), { servers: '', file, path: '/' });
+    assert.deepEqual(parsePlace(`${file}:/app`), { servers: '', file, path: '/app' });
+  }
+  for (const file of ['missing/', `${directory}/missing/`, 'zk2:2181/app']) {
+    assert.throws(() => placeOfFile(file), /no such file/);
+  }
   fs.writeFileSync('zabra.archived', '');
   assert.throws(() => checkOutputName('archive/1/snapshot.5', true), /archive of a schedule/);
 });

@@ -8,10 +8,7 @@
  */
 
 import fs from 'node:fs';
-import { basename, dirname, resolve } from 'node:path';
 import { validatePath } from '@zabra/protocol';
-import { MARK_FILE } from '../../offline/archive/archive-layout.ts';
-import { isConfiguration } from '../../offline/stored-history.ts';
 
 export interface Place {
   /** A connect string; empty for a location in a file. */
@@ -22,7 +19,7 @@ export interface Place {
 
 const SERVERS_DEFAULT = '127.0.0.1:2181';
 /** Requires a port of three or more digits, so that a time in a file name does not match. */
-const ADDRESS = /^[^/]+:\d{3,5}(?:[,/]|$)/;
+export const ADDRESS = /^[^/]+:\d{3,5}(?:[,/]|$)/;
 
 /** Throws if the location is invalid. */
 export function parsePlace(text: string): Place {
@@ -40,33 +37,29 @@ export function isExistingFile(text: string): boolean {
   throw new Error(`Cannot use "${text}": it is both an address and a file here. ${remedy}`);
 }
 
-/** Throws if the output name suggests that the user mixed up the arguments. */
-export function checkOutputName(name: string, isSnapshot: boolean): void {
-  const refuse = (reason: string): never => {
-    throw new Error(`Cannot write "${name}": ${reason}`);
-  };
-  if (ADDRESS.test(name)) refuse(`it is a server address. For a file, write "./${name}"`);
-  refuseArchived(name);
-  if (!fs.statSync(name, { throwIfNoEntry: false })?.isFile()) return;
-  const isSnapshotName = /(?:^|[./])snapshot(?:\.[0-9a-f]+)?(?:\.gz)?$/.test(name);
-  if (isConfiguration(name) || (isSnapshotName && !isSnapshot)) {
-    refuse('the file exists, and its name suggests a configuration file or a snapshot');
-  }
-}
-
-export function refuseArchived(name: string): void {
-  for (let at = resolve(name); at !== dirname(at); at = dirname(at)) {
-    if (basename(at) !== 'archive' || !fs.existsSync(`${at}/../${MARK_FILE}`)) continue;
-    throw new Error(`Cannot write "${name}": it is inside the archive of a scheduled backup`);
-  }
-}
-
 /** Parses `FILE:/path`; returns null for any other location. */
 export function insideFile(text: string): Pick<Place, 'file' | 'path'> | null {
+  // In `a/:/b`, the colon is the name of a znode, unless `a/` is a directory.
+  const [, directory = '', below = '/'] = /^([^]+?\/):(\/[^]*)$/.exec(text) ?? [];
+  const isDirectory = !directory.includes(':/') && isNamedAsFile(directory);
+  if (isDirectory || isExistingFile(directory)) return { file: directory, path: trimmed(below) };
   const [, file, path] = /^([^]*?[^/]):(\/[^]*)$/.exec(text) ?? [];
   // `zk1:2181/a:/b` is a znode whose name ends with a colon.
   if (/^[^/]+:\d+\//.test(file ?? '') && !fs.existsSync(file ?? '')) return null;
-  return file === undefined || path === undefined ? null : { file, path };
+  return file === undefined || path === undefined ? null : { file, path: trimmed(path) };
+}
+
+/** Converts `FILE` or `FILE:/path` to a location that cannot be mistaken for a server. */
+export function placeOfFile(text: string): string {
+  if (!fs.existsSync(text) && insideFile(text) !== null) return text;
+  const place = `${text}:/`;
+  if (insideFile(place)?.file === text) return place;
+  throw new Error(`Cannot read "${text}": there is no such file, or its name is ambiguous`);
+}
+
+/** Removes a trailing slash, such as shell completion adds. */
+function trimmed(path: string): string {
+  return path.replace(/(?<=.)\/$/, '');
 }
 
 /** Whether the text is meant as a file, even if it does not exist. */
@@ -81,7 +74,5 @@ function split(text: string): Place {
   if (isFile) return { servers: '', file: text, path: '/' };
   const slash = text.indexOf('/');
   const [servers, path] = slash < 0 ? [text, '/'] : [text.slice(0, slash), text.slice(slash)];
-  // Remove a trailing slash, such as shell completion adds.
-  const plain = path.length > 1 ? path.replace(/\/$/, '') : path;
-  return { servers: servers || SERVERS_DEFAULT, file: '', path: plain };
+  return { servers: servers || SERVERS_DEFAULT, file: '', path: trimmed(path) };
 }

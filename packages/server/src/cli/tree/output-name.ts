@@ -1,0 +1,47 @@
+/** Keeps an export or a backup from overwriting a file that the user named by mistake. */
+
+import fs from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
+import zlib from 'node:zlib';
+import { orElse } from '../../config/attempt.ts';
+import { MARK_FILE } from '../../offline/archive/archive-layout.ts';
+import { isConfiguration } from '../../offline/stored-history.ts';
+import { ADDRESS } from './place.ts';
+
+/** Throws if the output name suggests that the user mixed up the arguments. */
+export function checkOutputName(name: string, isSnapshot: boolean): void {
+  const refuse = (reason: string): never => {
+    throw new Error(`Cannot write "${name}": ${reason}`);
+  };
+  if (ADDRESS.test(name)) refuse(`it is a server address. For a file, write "./${name}"`);
+  refuseArchived(name);
+  if (!fs.statSync(name, { throwIfNoEntry: false })?.isFile()) return;
+  const isSnapshotName = /(?:^|[./])snapshot(?:\.[0-9a-f]+)?(?:\.gz)?$/.test(name);
+  if (isConfiguration(name) || (isSnapshotName && !isSnapshot)) {
+    refuse('the file exists, and its name suggests a configuration file or a snapshot');
+  }
+  const magic = orElse('', () => magicOf(name));
+  if (magic === 'ZKSN' && !isSnapshot) refuse('the file exists, and it is a snapshot');
+  if (magic === 'ZKLG' || /^(?:myid|(?:accepted|current)Epoch)$/.test(basename(name))) {
+    refuse("the file exists, and it is part of a server's data");
+  }
+}
+
+function magicOf(file: string): string {
+  const head = Buffer.alloc(4096);
+  const fd = fs.openSync(file, 'r');
+  try {
+    const bytes = head.subarray(0, fs.readSync(fd, head));
+    const options = { finishFlush: zlib.constants.Z_SYNC_FLUSH };
+    return (/\.gz$/i.test(file) ? zlib.gunzipSync(bytes, options) : bytes).toString('latin1', 0, 4);
+  } finally {
+    fs.closeSync(fd);
+  }
+}
+
+export function refuseArchived(name: string): void {
+  for (let at = resolve(name); at !== dirname(at); at = dirname(at)) {
+    if (basename(at) !== 'archive' || !fs.existsSync(`${at}/../${MARK_FILE}`)) continue;
+    throw new Error(`Cannot write "${name}": it is inside the archive of a scheduled backup`);
+  }
+}
