@@ -204,7 +204,7 @@ function addRepairs(program: Command): void {
     .summary("Check a server's configuration and data")
     .description('Check whether Zabra can run with a zoo.cfg and its data, without changing them')
     .usage('[--json] [--stopped] [-Dname=value ...] <zoo.cfg>')
-    .argument('<arguments...>')
+    .argument('<zoo.cfg...>')
     .option('--json', 'Print JSON')
     .option('--stopped', 'Fail if a server is still using the data directories')
     .allowUnknownOption()
@@ -244,8 +244,8 @@ function addRepairs(program: Command): void {
     )
     .option(
       '--kept <directory>',
-      'Instead of recovering, export old data to <directory>. A server sets data aside (in ' +
-        "zabra.kept.* files) when that data conflicts with the leader's",
+      'Instead of recovering, write to <directory> any data that the server set aside ' +
+        "because it conflicted with the leader's (the zabra.kept.* files)",
     )
     .option(
       '--yes <confirmation>',

@@ -85,7 +85,7 @@ export function clientAddress(
     return own;
   }
   throw new ConfigError(
-    `Cannot use two client addresses, ${formatHostPort(fixed)} (${key}) and ` +
+    `Cannot serve clients at both ${formatHostPort(fixed)} (${key}) and ` +
       `${formatHostPort(own)} (the server.N line): they must be equal`,
   );
 }

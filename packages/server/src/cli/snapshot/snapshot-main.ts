@@ -111,9 +111,9 @@ function addSave(program: Command): void {
     )
     .action((from: string, to: string, flags: Typed<SaveFlags>, command: Command) =>
       run(() => {
-        const idle = ['keep', 'metrics'].find((key) => command.getOptionValueSource(key) === 'cli');
-        if (idle !== undefined && flags.schedule === undefined) {
-          sayAside(`Ignoring --${idle}: it applies only with --schedule`);
+        for (const key of flags.schedule === undefined ? ['keep', 'metrics'] : []) {
+          if (command.getOptionValueSource(key) !== 'cli') continue;
+          sayAside(`Ignoring --${key}: it applies only with --schedule`);
         }
         return save(from, to, withParsed(flags), to === '-' ? sayAside : say);
       }),

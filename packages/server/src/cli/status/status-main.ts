@@ -13,7 +13,7 @@ import { findMembers, type MemberPlace } from '../../remote/members.ts';
 import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
 import { writeUnescaped } from '../terminal/escaping.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
-import { endWith } from '../terminal/exit.ts';
+import { endWith, sayAside } from '../terminal/exit.ts';
 import { parseCount } from '../terminal/quantities.ts';
 import { ADMIN_PORT_OPTION, withSession } from '../terminal/session-options.ts';
 import { evaluate } from '../../remote/ensemble-health.ts';
@@ -48,6 +48,9 @@ export function statusCommand(): Command {
     .action(async (place: string, flags: StatusFlags) => {
       const isPath = place.includes('/') && !/^[^/]+:\d+\//.test(place);
       const isFile = isPath || place.endsWith('.cfg') || fs.existsSync(place);
+      if (isFile && (flags.json || flags.watch)) {
+        sayAside('Ignoring --json and --watch: they need a host:port address, not a zoo.cfg');
+      }
       if (isFile) await (await import('./server-status.ts')).runStatus(place);
       else await endWith(EXIT_FAULTS, () => showMembers(place, flags));
     });

@@ -3,6 +3,7 @@
  * snapshots.
  */
 
+import process from 'node:process';
 import { EXIT_INVALID_CONFIG, EXIT_UNEXPECTED } from '../../config/config-error.ts';
 import { endWith, fail } from '../terminal/exit.ts';
 import { runSnapshotComparer } from './snapshot-comparer.ts';
@@ -19,9 +20,14 @@ const TOOLS: Readonly<Record<string, (args: readonly string[]) => unknown>> = {
 export async function runTool([name = '', ...args]: readonly string[]): Promise<void> {
   const run = Object.hasOwn(TOOLS, name) ? TOOLS[name] : undefined;
   if (run !== undefined) {
+    process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
+      // The reader closed the pipe, as `head` does. A log that is being repaired must be finished.
+      if (code !== 'EPIPE') fail(`Cannot write the output: ${message}`);
+    });
     await endWith(EXIT_UNEXPECTED, () => run(args));
     return;
   }
   const known = Object.keys(TOOLS).join(', ');
-  fail(`Unknown tool "${name}", expected one of ${known}`, EXIT_INVALID_CONFIG);
+  const problem = name === '' ? 'No tool given' : `Unknown tool "${name}"`;
+  fail(`${problem}, expected one of ${known}`, EXIT_INVALID_CONFIG);
 }
