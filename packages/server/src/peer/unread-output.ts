@@ -2,6 +2,9 @@
  * UnreadOutput: limits the total unsent output of all clients, based on the available memory (ADR
  * 33). When the limit is exceeded, the server disconnects clients that have a large backlog,
  * starting with the client whose backlog is oldest.
+ *
+ * One very large backlog is exempt: its client may be listing a huge parent in order to delete the
+ * children. Other clients that are receiving the same shared list need no further memory.
  */
 
 import type { ClientConnection } from './clients/client-connection.ts';
@@ -10,6 +13,14 @@ import { mibText } from './headroom/resource-headroom.ts';
 
 /** Smaller backlogs are not counted. */
 const LARGE_BYTES = 64 * 1024;
+/** After this time, a very large backlog loses its exemption to a newer one. */
+const EXEMPT_MS = 10_000;
+
+interface Backlog {
+  readonly sinceMs: number;
+  /** The last shared child list in the output. */
+  list: Uint8Array | null;
+}
 
 function bytesOf({ bytes, unsentBytes, destroy }: ClientConnection): number {
   return destroy ? 0 : bytes.position + unsentBytes;
@@ -18,7 +29,7 @@ function bytesOf({ bytes, unsentBytes, destroy }: ClientConnection): number {
 export class UnreadOutput {
   readonly #server: ServerContext;
   /** In the order in which their output became large. */
-  readonly #holders = new Set<ClientConnection>();
+  readonly #holders = new Map<ClientConnection, Backlog>();
 
   constructor(server: ServerContext) {
     this.#server = server;
@@ -26,27 +37,49 @@ export class UnreadOutput {
 
   /** At the end of each turn. */
   tick(): void {
-    const { ready, headroom, stats } = this.#server;
     const holders = this.#holders;
-    for (const output of ready.outputs) {
+    for (const output of this.#server.ready.outputs) {
       const connection = output as ClientConnection;
-      if (output.lane === 'client' && bytesOf(connection) > LARGE_BYTES) holders.add(connection);
+      if (output.lane !== 'client' || bytesOf(connection) <= LARGE_BYTES) continue;
+      const backlog = holders.get(connection) ?? { sinceMs: this.#server.nowMs(), list: null };
+      // TLS encrypts a separate copy for each connection.
+      if (connection.shared && !connection.isSecure) {
+        backlog.list = connection.shared.at(-1)?.bytes ?? null;
+      }
+      holders.set(connection, backlog);
     }
     if (holders.size === 0) return;
     let total = 0;
-    for (const connection of holders) {
+    for (const connection of holders.keys()) {
       if (bytesOf(connection) > LARGE_BYTES) total += bytesOf(connection);
       else holders.delete(connection);
     }
-    // Spare the last connection: it may be listing a large directory in order to free memory.
-    for (const connection of holders) {
-      if (holders.size === 1 || total <= headroom.memory.bufferBytesMax) return;
+    const { bufferBytesMax } = this.#server.headroom.memory;
+    if (total > bufferBytesMax) this.#shed(bufferBytesMax);
+  }
+
+  #shed(bytesMax: number): void {
+    const all = [...this.#holders].map(([connection, backlog]) => {
+      return { connection, bytes: bytesOf(connection), ...backlog };
+    });
+    const huge = all.filter(({ bytes }) => bytes > bytesMax / 2);
+    const nowMs = this.#server.nowMs();
+    const exempt = huge.find(({ sinceMs }) => nowMs - sinceMs < EXEMPT_MS) ?? huge.at(-1);
+    for (const holder of huge) {
+      if (holder === exempt) holder.bytes = 0;
+      else if (holder.list === exempt?.list) holder.bytes -= holder.list?.length ?? 0;
+    }
+    // Close the very large ones first, so that they do not take ordinary clients with them.
+    const counted = [...new Set([...huge, ...all])].filter(({ bytes }) => bytes > LARGE_BYTES);
+    let total = counted.reduce((sum, { bytes }) => sum + bytes, 0);
+    for (const { connection, bytes } of counted) {
+      if (total <= bytesMax) return;
       const why = `unsent output for all clients uses too much memory, ${mibText(total)} in total`;
       const message = `Closing ${connection.address}: ${why} (see zabra.memoryLimit)`;
       this.#server.log('warn', 'Headroom', message);
-      stats.slowReaderCount++;
-      total -= bytesOf(connection);
-      holders.delete(connection);
+      this.#server.stats.slowReaderCount++;
+      total -= bytes;
+      this.#holders.delete(connection);
       connection.closeNow();
     }
   }
