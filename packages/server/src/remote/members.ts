@@ -74,7 +74,12 @@ export function placeOfMember(member: Member, isSecure: boolean, port: number): 
 
 /** The servers of a connect string. */
 export function placesOf(servers: string): readonly MemberPlace[] {
-  return withoutChroot(servers).split(',').map(placeOf);
+  const places = withoutChroot(servers).split(',').map(placeOf);
+  // An empty host, a port alone, or a host with an invalid port.
+  if (places.every(({ host }) => /^\d*$|^[^:]*:[^:]*$/.test(host) && host !== '0')) {
+    throw new Error(`Cannot use the address "${servers}": expected host:port, such as zk1:2181`);
+  }
+  return places;
 }
 
 function placeOf(text: string): MemberPlace {

@@ -4,7 +4,6 @@
  */
 
 import fs from 'node:fs';
-import os from 'node:os';
 import path from 'node:path';
 import { orElse } from '../../config/attempt.ts';
 import { makePrivateDirectory } from '../../host/new-file.ts';
@@ -19,7 +18,7 @@ import type { StoredState } from '../../offline/stored-history.ts';
 import { Deadline } from '../../remote/deadline.ts';
 import { takeCopy } from '../../remote/recorder/following.ts';
 import { checkOutputName } from '../tree/output-name.ts';
-import { isExistingFile, isNamedAsFile } from '../tree/place.ts';
+import { insideFile, isExistingFile, isNamedAsFile } from '../tree/place.ts';
 import { record, type ScheduleFlags } from './schedule.ts';
 
 export interface SaveFlags extends Omit<ScheduleFlags, 'schedule'>, Wanted {
@@ -35,6 +34,7 @@ export async function save(from: string, to: string, flags: SaveFlags, say: Say)
   const refuse = (reason: string): never => {
     throw new Error(`Cannot save "${from}": ${reason}`);
   };
+  if (!isStored && insideFile(from) !== null) refuse('to save a subtree, use "zabra tree export"');
   if (!isStored && (/^[./]/.test(from) || isNamedAsFile(from))) refuse('there is no such file');
   if (!isStored && (flags.moment !== null || flags.timeline !== undefined)) {
     refuse('--at and --timeline require a backup or a data directory, not running servers');
@@ -63,8 +63,6 @@ export async function save(from: string, to: string, flags: SaveFlags, say: Say)
 
 function fileFor(to: string, zxid: number): string {
   const isDirectory = to.endsWith('/') || fs.statSync(to, { throwIfNoEntry: false })?.isDirectory();
-  if (/\.snappy$/i.test(to))
-    throw new Error(`Cannot write "${to}": only .gz compression is supported`);
   if (isDirectory !== true) return to;
   if (archiveAt(to) !== null) {
     throw new Error(`Cannot save into "${to}": it holds a scheduled backup. Use another directory`);
@@ -83,5 +81,6 @@ function hasOtherState(file: string, state: StoredState['state']): boolean {
 async function copyOfServers(servers: string, flags: SaveFlags, say: Say): Promise<StoredState> {
   const deadline = new Deadline(flags.timeout * 1000, say);
   deadline.giveUpOnSignals();
-  return await takeCopy(servers, os.tmpdir(), flags, deadline).finally(() => deadline.end());
+  if (!servers.includes(':')) say(`There is no file "${servers}". Trying it as a server address`);
+  return await takeCopy(servers, flags, deadline).finally(() => deadline.end());
 }

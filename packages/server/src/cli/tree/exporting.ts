@@ -12,8 +12,6 @@ export function exportToFile(
   file: string,
   beforeEnd?: () => Promise<void>,
 ): Promise<void> {
-  if (/\.snappy$/i.test(file))
-    throw new Error(`Cannot write "${file}": only .gz compression is supported`);
   checkOutputName(file, false);
   return writeNewFile(file, exportTree(subtree, place, new Progress('Wrote'), beforeEnd));
 }

@@ -15,6 +15,11 @@ export function checkOutputName(name: string, isSnapshot: boolean): void {
   };
   if (ADDRESS.test(name)) refuse(`it is a server address. For a file, write "./${name}"`);
   refuseArchived(name);
+  if (/\.snappy$/i.test(name)) refuse('only .gz compression is supported');
+  if (isAmongServerFiles(name)) {
+    const remedy = 'Choose another directory. To restore a backup, use "zabra snapshot restore"';
+    refuse(`a server would read the new file as part of its own data. ${remedy}`);
+  }
   if (!fs.statSync(name, { throwIfNoEntry: false })?.isFile()) return;
   const isSnapshotName = /(?:^|[./])snapshot(?:\.[0-9a-f]+)?(?:\.gz)?$/.test(name);
   if (isConfiguration(name) || (isSnapshotName && !isSnapshot)) {
@@ -25,6 +30,20 @@ export function checkOutputName(name: string, isSnapshot: boolean): void {
   if (magic === 'ZKLG' || /^(?:myid|(?:accepted|current)Epoch)$/.test(basename(name))) {
     refuse("the file exists, and it is part of a server's data");
   }
+}
+
+const realOf = (name: string): string => orElse(resolve(name), () => fs.realpathSync(name));
+
+/** `name` is a file, or a directory that gets a file with a snapshot's name. */
+function isAmongServerFiles(name: string): boolean {
+  const real = realOf(name);
+  const isDirectory = fs.statSync(real, { throwIfNoEntry: false })?.isDirectory() === true;
+  if (!isDirectory && !/^(?:snapshot|log|zabra\.)/.test(basename(real))) return false;
+  const directory = isDirectory ? real : realOf(dirname(real));
+  return orElse([], () => fs.readdirSync(directory)).some((found) => {
+    if (/^(?:currentEpoch|zabra\.watermark|zabra\.log-elsewhere)$/.test(found)) return true;
+    return basename(directory) === 'version-2' && /^(?:log\.|zabra\.|snapshot\.0$)/.test(found);
+  });
 }
 
 function magicOf(file: string): string {

@@ -65,6 +65,16 @@ it('rejects a location that is both an address and a file, and unsafe output fil
   }
   checkOutputName('a.gz', true);
   checkOutputName('at-10:00', false);
+  fs.mkdirSync('version-2');
+  fs.symlinkSync('version-2', 'link');
+  for (const mark of ['log.1', 'snapshot.0', 'currentEpoch', 'zabra.holder']) {
+    checkOutputName('version-2', true);
+    fs.writeFileSync(`version-2/${mark}`, '');
+    for (const name of ['version-2', 'link/', 'link/snapshot.ff', 'version-2/snapshot.ff.gz']) {
+      assert.throws(() => checkOutputName(name, true), /a server would read/);
+    }
+    fs.rmSync(`version-2/${mark}`);
+  }
   fs.mkdirSync('archive');
   for (const file of ['archive/', './archive/', `${directory}/archive/`]) {
     assert.deepEqual(parsePlace(placeOfFile(file)), { servers: '', file, path: '/' });

@@ -6,6 +6,7 @@
 
 import { randomInt } from 'node:crypto';
 import fs from 'node:fs';
+import os from 'node:os';
 import path from 'node:path';
 import { counterOf, epochOf } from '@zabra/protocol';
 import { freePorts } from '../../io/net/listening.ts';
@@ -44,7 +45,9 @@ export async function follow(
   deadline: Deadline,
   takesSnapshots: boolean,
 ): Promise<{ readonly recorder: Recorder; readonly wantedZxid: number }> {
+  deadline.awaits(`a connection to "${servers}"`);
   const view = await EnsembleView.open({ ...flags, servers, clientPort: 0 }, deadline);
+  deadline.awaits('an answer');
   try {
     const members = await view.config();
     const [one = 0, other = 0] = await freePorts(2);
@@ -60,9 +63,9 @@ export async function follow(
 /** Copies everything committed before the call, using a temporary directory below `parent`. */
 export async function takeCopy(
   servers: string,
-  parent: string,
   flags: FollowFlags,
   deadline: Deadline,
+  parent = os.tmpdir(),
 ): Promise<StoredState> {
   const work = fs.mkdtempSync(path.join(parent, '.unfinished-zabra-'));
   try {

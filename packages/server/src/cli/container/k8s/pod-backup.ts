@@ -34,7 +34,7 @@ export async function backUp(options: BackupOptions, deadline: Deadline): Promis
     return;
   }
   makeDurably(to);
-  const { state } = await takeCopy(servers, to, options, deadline);
+  const { state } = await takeCopy(servers, options, deadline, to);
   const zxid = state.lastProcessedZxid;
   const stamp = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
   const name = `zookeeper-${stamp}-${hex(zxid)}`;
