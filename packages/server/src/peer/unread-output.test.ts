@@ -12,9 +12,14 @@ function server() {
   assert.equal(fixture.server.headroom.memory.bufferBytesMax, 4 * MIB);
   const connections = Array.from({ length: 5 }, () => fixture.client(40_000).connection);
   const unread = new UnreadOutput(fixture.server);
-  const send = (index: number, bytes: Uint8Array, isSecure = false): number[] => {
+  const send = (index: number, bytes: Uint8Array, isReply = true): number[] => {
     const connection = connections[index] ?? assert.fail();
-    Object.assign(connection, { isSecure, unsentBytes: bytes.length, shared: [{ at: 0, bytes }] });
+    if (isReply) {
+      fixture.server.ready.takesShared = true;
+      const frame = connection.beginReply(1);
+      assert.ok(connection.share(connection.bytes, bytes));
+      connection.endReply(frame, 0, 0);
+    } else connection.unsentBytes += bytes.length;
     fixture.server.ready.touch(connection);
     unread.tick();
     return connections.flatMap(({ destroy }, at) => (destroy ? [at] : []));
@@ -22,7 +27,7 @@ function server() {
   return { fixture, send };
 }
 
-const mib = (count: number): Uint8Array => new Uint8Array(count * MIB);
+const mib = (count: number): Uint8Array => new Uint8Array(count * MIB - 100);
 
 it('spares the reader of a huge list, and applies the limit to the others', () => {
   const { send } = server();
@@ -33,11 +38,14 @@ it('spares the reader of a huge list, and applies the limit to the others', () =
   assert.deepEqual(send(4, mib(1)), [1, 2]);
 });
 
-it('counts a shared list once, except with TLS', () => {
+it('counts a shared list once', () => {
   const { send } = server();
   const list = mib(20);
   for (const index of [0, 1, 2]) assert.deepEqual(send(index, list), []);
-  assert.deepEqual(send(3, list, true), [3]);
+});
+
+it('does not exempt a backlog of events, even if it is the only one', () => {
+  assert.deepEqual(server().send(0, mib(5), false), [0]);
 });
 
 it('does not let a stalled reader block the next one', (context) => {

@@ -3,7 +3,7 @@
  * 33). When the limit is exceeded, the server disconnects clients that have a large backlog,
  * starting with the client whose backlog is oldest.
  *
- * One very large backlog is exempt: its client may be listing a huge parent in order to delete the
+ * One very large reply is exempt: its client may be listing a huge parent in order to delete the
  * children. Other clients that are receiving the same shared list need no further memory.
  */
 
@@ -13,7 +13,7 @@ import { mibText } from './headroom/resource-headroom.ts';
 
 /** Smaller backlogs are not counted. */
 const LARGE_BYTES = 64 * 1024;
-/** After this time, a very large backlog loses its exemption to a newer one. */
+/** After this time, a very large reply loses its exemption to a newer one. */
 const EXEMPT_MS = 10_000;
 
 interface Backlog {
@@ -42,17 +42,17 @@ export class UnreadOutput {
       const connection = output as ClientConnection;
       if (output.lane !== 'client' || bytesOf(connection) <= LARGE_BYTES) continue;
       const backlog = holders.get(connection) ?? { sinceMs: this.#server.nowMs(), list: null };
-      // TLS encrypts a separate copy for each connection.
-      if (connection.shared && !connection.isSecure) {
-        backlog.list = connection.shared.at(-1)?.bytes ?? null;
-      }
+      backlog.list = connection.shared?.at(-1)?.bytes ?? backlog.list;
       holders.set(connection, backlog);
     }
     if (holders.size === 0) return;
     let total = 0;
     for (const connection of holders.keys()) {
       if (bytesOf(connection) > LARGE_BYTES) total += bytesOf(connection);
-      else holders.delete(connection);
+      else {
+        holders.delete(connection);
+        connection.largestReplyBytes = 0;
+      }
     }
     const { bufferBytesMax } = this.#server.headroom.memory;
     if (total > bufferBytesMax) this.#shed(bufferBytesMax);
@@ -62,15 +62,16 @@ export class UnreadOutput {
     const all = [...this.#holders].map(([connection, backlog]) => {
       return { connection, bytes: bytesOf(connection), ...backlog };
     });
-    const huge = all.filter(({ bytes }) => bytes > bytesMax / 2);
+    const huge = all.filter(({ connection }) => connection.largestReplyBytes > bytesMax / 2);
     const nowMs = this.#server.nowMs();
     const exempt = huge.find(({ sinceMs }) => nowMs - sinceMs < EXEMPT_MS) ?? huge.at(-1);
     for (const holder of huge) {
-      if (holder === exempt) holder.bytes = 0;
+      if (holder === exempt) holder.bytes -= holder.connection.largestReplyBytes;
       else if (holder.list === exempt?.list) holder.bytes -= holder.list?.length ?? 0;
     }
     // Close the very large ones first, so that they do not take ordinary clients with them.
-    const counted = [...new Set([...huge, ...all])].filter(({ bytes }) => bytes > LARGE_BYTES);
+    const first = all.filter(({ bytes }) => bytes > bytesMax / 2);
+    const counted = [...new Set([...first, ...all])].filter(({ bytes }) => bytes > LARGE_BYTES);
     let total = counted.reduce((sum, { bytes }) => sum + bytes, 0);
     for (const { connection, bytes } of counted) {
       if (total <= bytesMax) return;

@@ -10,6 +10,7 @@
 
 import type net from 'node:net';
 import type { Writable } from 'node:stream';
+import { JuteWriter } from '@zabra/protocol';
 import type { ListenKind, Output, SharedBytes } from '../../peer/api/ready.ts';
 import { piecewiseWriter } from './piecewise-writer.ts';
 
@@ -23,6 +24,8 @@ const KEPT_OUTPUT_BYTES_MAX = 4096;
 /** Larger output is lent to the socket instead of being copied. */
 const LARGE_OUTPUT_BYTES = 64 * 1024;
 const FRESH_OUTPUT_BYTES = 1024;
+/** Each queued write takes hundreds of bytes, so a backlog is queued in batches of this size. */
+const BATCH_BYTES = 4096;
 
 /** How long a closing connection may make no progress before it is destroyed. */
 const LINGER_MS = 5000;
@@ -60,6 +63,8 @@ export class Connection {
   #needsLargeBuffer = false;
   /** Large buffers that the socket has given back; null unless large replies are being sent. */
   #spares: Uint8Array[] | null = null;
+  /** Output that follows the socket's backlog. It is queued when the next write completes. */
+  #batch: JuteWriter | null = null;
   #reason = 'closed by the peer';
   /** Unsent bytes at the last check, and the deadline for progress; used only while closing. */
   #lingerBytes = 0;
@@ -144,6 +149,12 @@ export class Connection {
     if (sink === null || this.#isClosing || output.destroy || output.bytes.position === 0) return;
     if (output.isWithheld === true) return;
     this.#needsLargeBuffer ||= output.bytes.position * 4 > output.bytes.buffer.length;
+    const isSmall = !output.shared && output.bytes.position < BATCH_BYTES;
+    if (isSmall && output.lane === 'client' && sink.writableLength > BATCH_BYTES) {
+      this.#addToBatch(sink);
+      return;
+    }
+    this.#writeBatch();
     if (output.shared) this.#writeShared(sink, output.shared);
     else if (fillsLargeBuffer(output)) this.#writeLarge(sink);
     else this.#write(sink);
@@ -186,6 +197,21 @@ export class Connection {
     this.#dialing?.destroy();
     // Deferred, so that the state machine is notified in a separate turn and never reentrantly.
     setImmediate(() => this.#onClose());
+  }
+
+  #addToBatch(sink: Writable): void {
+    const { bytes } = this.output;
+    this.#batch ??= new JuteWriter(2 * BATCH_BYTES);
+    this.#batch.raw(bytes.buffer, 0, bytes.position);
+    bytes.reset();
+    this.output.unsentBytes = sink.writableLength + this.#batch.position;
+    if (this.#batch.position >= BATCH_BYTES) this.#writeBatch();
+  }
+
+  #writeBatch(): void {
+    const batch = this.#batch;
+    this.#batch = null;
+    if (batch !== null) this.#sink?.write(batch.toBytes(), this.#onWritten);
   }
 
   #write(sink: Writable): void {
@@ -251,6 +277,7 @@ export class Connection {
     const sink = this.#sink;
     const { output } = this;
     if (sink === null || output.unsentBytes === 0 || this.#isClosed) return;
+    if (!this.#isClosing) this.#writeBatch();
     output.unsentBytes = sink.writableLength;
     if (output.unsentBytes === 0) this.#events.onDrained(this);
   };
@@ -260,6 +287,7 @@ export class Connection {
    * socket with unread input would reset it and destroy the reply in flight.
    */
   #closeGently(socket: net.Socket, nowMs: number): void {
+    this.#writeBatch();
     this.#isClosing = true;
     this.#reason = 'closed by this server';
     this.#lingerBytes = this.#sink?.writableLength ?? 0;

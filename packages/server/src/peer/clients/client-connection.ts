@@ -102,6 +102,8 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
   pauseReading = false;
   touched = false;
   unsentBytes = 0;
+  /** The largest reply since `UnreadOutput` last saw a backlog end. */
+  largestReplyBytes = 0;
   readonly remoteHost: string;
   readonly remotePort: number;
   /** Accepted on the TLS port. */
@@ -245,6 +247,7 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
     const end = w.position;
     const length = this.replyBytes(frame);
     this.#sharedBytes = 0;
+    if (length > this.largestReplyBytes) this.largestReplyBytes = length;
     w.patchInt(frame, length - 4);
     w.reset(frame + 8);
     w.zxid(zxid);
