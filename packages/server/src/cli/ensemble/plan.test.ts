@@ -78,6 +78,15 @@ describe('prepare', () => {
     prepare(makePlan(root, 2181, 3));
     assert.match(prepare(makePlan(root, 2181, 5)) ?? '', /belongs to 3 servers, not 5/);
   });
+
+  it('keeps the size of an ensemble after directories are lost', () => {
+    prepare(makePlan(root, 2181, 3));
+    fs.mkdirSync(path.join(root, 'server-1/version-2'), { recursive: true });
+    for (const sid of [2, 3]) fs.rmSync(path.join(root, `server-${sid}`), { recursive: true });
+    assert.match(prepare(makePlan(root, 2181, 1)) ?? '', /belongs to 3 servers, not 1/);
+    assert.equal(prepare(makePlan(root, 2181, 3)), null);
+    assert.equal(fs.existsSync(path.join(root, 'server-2/initialize')), false);
+  });
 });
 
 describe('findTakenPort', () => {

@@ -10,6 +10,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import { orElse } from '../../config/attempt.ts';
 import { makeDirectory } from '../../config/make-directory.ts';
 import { tryListen } from '../../host/port-trial.ts';
 import { serverLine, zooCfgText } from '../../host/server-files.ts';
@@ -111,22 +112,34 @@ function configText({ servers }: Plan, server: PlannedServer): string {
   return `# Regenerated at each start of the local ensemble.\n${text}`;
 }
 
+/** Reads the server lists too, because the directories of some servers may have been deleted. */
+function storedServerCount(dataDirectory: string): number {
+  const present = fs.readdirSync(dataDirectory).filter((name) => /^server-[0-9]+$/.test(name));
+  const listed = present.map((name) => {
+    const text = orElse('', () =>
+      fs.readFileSync(path.join(dataDirectory, name, 'zoo.cfg'), 'utf8'),
+    );
+    return text.match(/^server\.\d+=/gm)?.length ?? 0;
+  });
+  return Math.max(present.length, ...listed);
+}
+
 /**
- * Makes directories and configurations; a server that has no data yet gets an `initialize` file.
+ * Makes directories and configurations. The servers of a new ensemble get an `initialize` file.
  * Returns null, or why the data cannot be used.
  */
 export function prepare(plan: Plan): string | null {
   const { dataDirectory, servers } = plan;
   makeDirectory(dataDirectory);
-  const present = fs.readdirSync(dataDirectory).filter((name) => /^server-[0-9]+$/.test(name));
-  if (present.length > 0 && present.length !== servers.length) {
+  const count = storedServerCount(dataDirectory);
+  if (count > 0 && count !== servers.length) {
     return (
-      `The data in ${dataDirectory} belongs to ${present.length} servers, not ` +
-      `${servers.length}: choose another --data, or --servers ${present.length}`
+      `The data in ${dataDirectory} belongs to ${count} servers, not ` +
+      `${servers.length}: choose another --data, or --servers ${count}`
     );
   }
+  const isNew = !servers.some(({ directory }) => fs.existsSync(path.join(directory, 'version-2')));
   for (const server of servers) {
-    const isNew = !fs.existsSync(path.join(server.directory, 'version-2'));
     makeDirectory(server.directory);
     fs.writeFileSync(server.configFile, configText(plan, server));
     fs.writeFileSync(path.join(server.directory, 'myid'), `${server.sid}\n`);

@@ -5,9 +5,11 @@ import process from 'node:process';
 import { pipeline } from 'node:stream';
 import v8 from 'node:v8';
 import { createGunzip } from 'node:zlib';
+import { orElse } from '../../config/attempt.ts';
 import { loadBackup } from '../../offline/backup/backup.ts';
 import { isHistory } from '../../offline/stored-history.ts';
 import { openSession, type SessionFlags } from '../../remote/session.ts';
+import { sayAside } from '../terminal/exit.ts';
 import { Progress } from '../terminal/progress.ts';
 import { hasExportHeader, readExport } from '../../subtree/export-file.ts';
 import { LiveTree } from '../../subtree/live-tree.ts';
@@ -29,6 +31,9 @@ export async function openSubtree(
 ): Promise<Subtree> {
   const place = parsePlace(text);
   if (place.file !== '') return { tree: await openFile(place.file, flags), root: place.path };
+  if (orElse(false, () => fs.statSync(text).isFile())) {
+    sayAside(`Reading "${text}" as a znode on ${place.servers}. For the file, pass "${text}:/"`);
+  }
   return { tree: await openLive(place, flags, readsAcls), root: place.path };
 }
 
@@ -70,7 +75,7 @@ async function openFile(file: string, { acceptInexact }: SourceFlags): Promise<T
   if (isSnapshot || (isHistory(file) && !hasExportHeader(head))) {
     const wanted = { moment: null, acceptInexact, isTreeOnly: true };
     const { state, notes, damage } = await loadBackup(file, wanted);
-    for (const note of [...damage, ...notes]) process.stderr.write(`${note}\n`);
+    for (const note of [...damage, ...notes]) sayAside(note);
     return new StoredTree(state.database.tree);
   }
   return await readText(chunksOf(file));
