@@ -40,6 +40,11 @@ const SCANS: ReadonlySet<number> = new Set([
 ]);
 /** Queued reads cannot be spread over turns once a later write is in flight, so few may queue. */
 const QUEUED_SCANS_MAX = 32;
+/** A queued read takes about 500 bytes of heap. They may use a quarter of the buffer limit. */
+const BUFFER_BYTES_PER_READ = 2048;
+const QUEUED_READS_MAX = 100_000;
+/** A connection may always queue this many, so that its pings are still read. */
+const FEW_READS = 4;
 
 const isScan = ({ kind, opcode }: PendingRequest): boolean => kind !== 'order' && SCANS.has(opcode);
 
@@ -140,7 +145,7 @@ export class Admission {
     this.#queuedBytes += frameBytes;
     if (frameBytes > this.#smallBytesMax) this.#largeBytes += frameBytes;
     if (frameBytes > LARGE_FRAME_BYTES) this.#input.queuedBytes += frameBytes;
-    if (pending.isResting) this.#restingCount++;
+    if (pending.isResting) this.#countResting(connection, 1);
     if (pending.kind === 'order') this.#orderedBytes += pending.orderedBytes;
     if (pending.kind === 'held') {
       // As in ZooKeeper, the request throttler keeps the arrival order.
@@ -159,7 +164,12 @@ export class Admission {
     connection.queuedBytes -= pending.bytes;
     if (isScan(pending)) connection.queuedScanCount--;
     this.#onLeft(pending);
-    if (pending.isResting) this.#restingCount--;
+    if (pending.isResting) this.#countResting(connection, -1);
+  }
+
+  #countResting(connection: ClientConnection, change: number): void {
+    connection.restingCount += change;
+    this.#restingCount += change;
   }
 
   #onLeft({ frameBytes }: PendingRequest): void {
@@ -183,7 +193,7 @@ export class Admission {
       } else if (pending.isResting || pending.kind === 'asked') {
         // Writes are excluded here, because they count as outstanding until they are applied.
         stats.outstandingRequests--;
-        if (pending.isResting) this.#restingCount--;
+        if (pending.isResting) this.#countResting(connection, -1);
       }
     }
     if (connection.queue.length > 0) this.#busyCount--;
@@ -263,7 +273,7 @@ export class Admission {
   rest(pending: PendingRequest, kind: 'read' | 'canned'): void {
     if (pending.kind === 'order') this.#orderedBytes -= pending.orderedBytes;
     pending.kind = kind;
-    this.#restingCount++;
+    this.#countResting(pending.connection, 1);
   }
 
   /**
@@ -271,14 +281,16 @@ export class Admission {
    * checked separately, as in ZooKeeper, and no single connection may fill the memory. A connection
    * that uses less than half of an equal share is not blocked by those that exhaust the limit.
    */
-  mustWait({ queue, queuedBytes, queuedScanCount }: ClientConnection): boolean {
+  mustWait({ queue, queuedBytes, queuedScanCount, restingCount }: ClientConnection): boolean {
     const { globalOutstandingLimit: most } = this.#server.config;
     if (queue.length === 0) return false;
     if (this.#held.length > most || queuedScanCount >= QUEUED_SCANS_MAX) return true;
     if (queue.length >= PIPELINE_LENGTH && this.#inProcess > this.#window.size) return true;
     if (this.#inProcess > most && 2 * queue.length * this.#busyCount >= most) return true;
-    const isScarce = this.#queuedBytes > this.#server.headroom.memory.bufferBytesMax;
-    if (isScarce && queuedBytes > FEW_WRITES_BYTES) return true;
+    const { bufferBytesMax } = this.#server.headroom.memory;
+    const readsMax = Math.min(QUEUED_READS_MAX, bufferBytesMax / BUFFER_BYTES_PER_READ);
+    if (restingCount >= FEW_READS && this.#restingCount > readsMax) return true;
+    if (this.#queuedBytes > bufferBytesMax && queuedBytes > FEW_WRITES_BYTES) return true;
     return queue.length > most || queuedBytes > this.#queuedBytesMax;
   }
 

@@ -131,6 +131,8 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
   queuedBytes = 0;
   /** The number of reads in `queue` that may visit many znodes. */
   queuedScanCount = 0;
+  /** Queued requests that wait only for earlier replies. */
+  restingCount = 0;
   /** When its queue last grew to `PIPELINE_LENGTH` or more. */
   pipelinedMs = Number.NEGATIVE_INFINITY;
   /** True while reading is paused by the limit on outstanding requests. */

@@ -64,3 +64,21 @@ it('a discarded reply and the events of setWatches count as work', () => {
     assert.ok(fixture.user.connection.workMark > 16 * MIB);
   }
 });
+
+it('limits the reads that all clients queue behind their writes, and answers every one', () => {
+  const fixture = new HeadroomFixture();
+  fixture.setLimit(32 * MIB);
+  const clients = Array.from({ length: 40 }, () => fixture.client());
+  const xids = Array.from({ length: 300 }, (_, n) => n + 2);
+  fixture.disk.isLogStuck = true;
+  for (const client of clients) {
+    client.setData(1, '/small', new Uint8Array(1));
+    for (const xid of xids) client.getData(xid, '/small');
+  }
+  fixture.run();
+  const queued = clients.reduce((sum, { connection }) => sum + connection.queue.length, 0);
+  assert.ok(queued > 2048 && queued <= 2048 + 5 * clients.length, `${queued}`);
+  fixture.disk.isLogStuck = false;
+  fixture.run();
+  for (const client of clients) assert.deepEqual(client.xids(), [1, ...xids]);
+});
