@@ -30,7 +30,7 @@ const EXIT_NO_DATA = 1;
 const ROWS_DEFAULT = 10;
 /** Finding the members opens a session, so it is repeated only after this many refreshes. */
 const REFRESHES_PER_SEARCH = 30;
-const ONLY_NAMED = 'Cannot read the member list; showing only the servers that you specified\n';
+const ONLY_NAMED = 'Cannot find the other members; showing only the servers that you specified\n';
 /** Moves to the upper left corner and clears what is below. */
 const CLEAR = '\x1b[H\x1b[J';
 
