@@ -80,11 +80,17 @@ class KeepingSink implements QuorumPacketSink {
   }
 }
 
+/** A few graphemes can exceed the limit, which would make a packet invalid. */
+const shortId = id.filter((one) => {
+  return [one.scheme, one.id].every(
+    (text) => new TextEncoder().encode(text ?? '').length <= DATA_BYTES_MAX,
+  );
+});
 const packet = record<QuorumPacket>({
   type: int32.filter((type) => type !== PacketType.SNAP),
   zxid,
   data,
-  auth: fc.option(fc.array(id, { maxLength: 3 }), { nil: null }),
+  auth: fc.option(fc.array(shortId, { maxLength: 3 }), { nil: null }),
 }).filter(({ zxid: value }) => value !== Number.MAX_SAFE_INTEGER);
 const snap = fc.uint8Array({ maxLength: 200 });
 const sizes = fc.array(fc.integer({ min: 1, max: 120 }), { minLength: 1, maxLength: 10 });
