@@ -76,7 +76,7 @@ export function placeOfMember(member: Member, isSecure: boolean, port: number): 
 export function placesOf(servers: string): readonly MemberPlace[] {
   const places = withoutChroot(servers).split(',').map(placeOf);
   // An empty host, a port alone, or a host with an invalid port.
-  if (places.every(({ host }) => /^\d*$|^[^:]*:[^:]*$/.test(host) && host !== '0')) {
+  if (places.every(({ host }) => /^(?:|[1-9]\d*|[^:]*:[^:]*)$/.test(host))) {
     throw new Error(`Cannot use the address "${servers}": expected host:port, such as zk1:2181`);
   }
   return places;
