@@ -25,7 +25,9 @@ const NEAR_PART = 0.5;
 const COLLECT_PART = 0.75;
 const GARBAGE_PART = 1 / 32;
 const CRITICAL_PART = 0.88;
-const CRITICAL_COLLECT_MS = 1000;
+const COLLECT_INTERVAL_MS = 1000;
+/** Large replies that are still being sent survive a collection, so more follow for this long. */
+const FOLLOW_UP_MS = 30_000;
 /** With at least this memory limit, the server spends some tens of MiB to gain speed. */
 const ROOMY_BYTES = 1 << 30;
 /** The kernel's memory for an idle connection, which counts towards a control group's limit. */
@@ -55,6 +57,7 @@ export function watchMemory(configuredBytes: number, server: Watched): void {
   if (hasSpareMemory(configuredBytes)) tradeMemoryForSpeed();
   let limitAtMs = performance.now();
   let collectedAtMs = 0;
+  let followUpUntilMs = 0;
   /** The low-water mark of allocated bytes since the last collection. */
   let floorBytes = 0;
   const trims = new TrimSchedule();
@@ -66,7 +69,9 @@ export function watchMemory(configuredBytes: number, server: Watched): void {
     const part = usage.residentBytes / limit.limitBytes;
     floorBytes = Math.min(floorBytes, usage.allocatedBytes);
     const hasGrown = usage.allocatedBytes > floorBytes + limit.limitBytes * GARBAGE_PART;
-    const isDue = part > CRITICAL_PART && nowMs > collectedAtMs + CRITICAL_COLLECT_MS;
+    if (hasGrown) followUpUntilMs = nowMs + FOLLOW_UP_MS;
+    const duePart = nowMs < followUpUntilMs ? COLLECT_PART : CRITICAL_PART;
+    const isDue = part > duePart && nowMs > collectedAtMs + COLLECT_INTERVAL_MS;
     if (isDue || (part > COLLECT_PART && hasGrown)) {
       collectGarbage();
       usage = usageOf(server);
