@@ -14,20 +14,15 @@ import { orElse } from '../config/attempt.ts';
 import { memoryLimitBytes } from '../host/memory-limit.ts';
 import { trimMemory } from '../io/memory-trim.ts';
 import type { MemorySample } from '../peer/headroom/memory-headroom.ts';
+import { CollectionSchedule } from './collection-schedule.ts';
 import { TrimSchedule } from './trim-schedule.ts';
 
 const FAR_MS = 250;
 const NEAR_MS = 25;
 /** How often the limit is reread, because a container can be resized while it runs. */
 const LIMIT_MS = 5000;
-/** Fractions of the limit. */
+/** Above this fraction of the limit, samples are taken every NEAR_MS. */
 const NEAR_PART = 0.5;
-const COLLECT_PART = 0.75;
-const GARBAGE_PART = 1 / 32;
-const CRITICAL_PART = 0.88;
-const COLLECT_INTERVAL_MS = 1000;
-/** Large replies that are still being sent survive a collection, so more follow for this long. */
-const FOLLOW_UP_MS = 30_000;
 /** With at least this memory limit, the server spends some tens of MiB to gain speed. */
 const ROOMY_BYTES = 1 << 30;
 /** The kernel's memory for an idle connection, which counts towards a control group's limit. */
@@ -56,34 +51,33 @@ export function watchMemory(configuredBytes: number, server: Watched): void {
   let limit = limitOf(configuredBytes);
   if (hasSpareMemory(configuredBytes)) tradeMemoryForSpeed();
   let limitAtMs = performance.now();
-  let collectedAtMs = 0;
-  let followUpUntilMs = 0;
-  /** The low-water mark of allocated bytes since the last collection. */
-  let floorBytes = 0;
+  const collections = new CollectionSchedule();
   const trims = new TrimSchedule();
   const heapLimitBytes = v8.getHeapStatistics().heap_size_limit;
+  const partOf = (bytes: number): number => bytes / limit.limitBytes;
+  const measure = (): MemorySample => ({ ...limit, ...usageOf(server), heapLimitBytes, reclaim });
+  const collect = (alsoTrims: boolean): MemorySample => {
+    const startMs = performance.now();
+    collectGarbage();
+    if (alsoTrims) trimMemory();
+    const sample = measure();
+    collections.onCollected(partOf(sample.allocatedBytes), startMs, performance.now());
+    return sample;
+  };
+  const reclaim = () => (collections.isAllowed(performance.now()) ? collect(true) : null);
   const look = (): void => {
     const nowMs = performance.now();
     if (nowMs > limitAtMs + LIMIT_MS) [limit, limitAtMs] = [limitOf(configuredBytes), nowMs];
-    let usage = usageOf(server);
-    const part = usage.residentBytes / limit.limitBytes;
-    floorBytes = Math.min(floorBytes, usage.allocatedBytes);
-    const hasGrown = usage.allocatedBytes > floorBytes + limit.limitBytes * GARBAGE_PART;
-    if (hasGrown) followUpUntilMs = nowMs + FOLLOW_UP_MS;
-    const duePart = nowMs < followUpUntilMs ? COLLECT_PART : CRITICAL_PART;
-    const isDue = part > duePart && nowMs > collectedAtMs + COLLECT_INTERVAL_MS;
-    if (isDue || (part > COLLECT_PART && hasGrown)) {
-      collectGarbage();
-      usage = usageOf(server);
-      [collectedAtMs, floorBytes] = [nowMs, usage.allocatedBytes];
-    }
+    let sample = measure();
+    const part = partOf(sample.residentBytes);
+    if (collections.isDue(part, partOf(sample.allocatedBytes), nowMs)) sample = collect(false);
     if (trims.isDue(part, nowMs)) {
       const startMs = performance.now();
       trimMemory();
-      usage = usageOf(server);
-      trims.onTrimmed(usage.residentBytes / limit.limitBytes, startMs, performance.now());
+      sample = measure();
+      trims.onTrimmed(partOf(sample.residentBytes), startMs, performance.now());
     }
-    server.onMemory({ ...limit, ...usage, heapLimitBytes });
+    server.onMemory(sample);
     setTimeout(look, part > NEAR_PART ? NEAR_MS : FAR_MS).unref();
   };
   look();
@@ -109,12 +103,16 @@ function privateBytes(): number {
   return kib === undefined ? orElse(0, process.memoryUsage.rss) : Number(kib) * 1024;
 }
 
-let collector: (() => void) | null = null;
+type Collector = (options?: { type: 'minor' }) => void;
+
+let collector: Collector | null = null;
 
 function collectGarbage(): void {
   if (collector === null) {
     v8.setFlagsFromString('--expose-gc');
-    collector = vm.runInNewContext('gc') as () => void;
+    collector = vm.runInNewContext('gc') as Collector;
   }
   collector();
+  // V8 frees buffers on another thread. The next collection waits until that thread has finished.
+  collector({ type: 'minor' });
 }

@@ -21,7 +21,7 @@ import {
   set,
   versioned,
 } from './headroom-fixture.test-kit.ts';
-import { capacityOf, MemoryHeadroom } from './memory-headroom.ts';
+import { capacityOf, MemoryHeadroom, type MemorySample } from './memory-headroom.ts';
 import { Level } from './resource-headroom.ts';
 
 /** Each write, and the most free disk space in MiB at which it is refused; 0: never. */
@@ -324,6 +324,33 @@ describe('full memory', () => {
       return (headroom.refusals & Demand.EXCHANGE) !== 0;
     };
     assert.deepEqual([800, 890, 800].map(refusesAt), [false, true, false]);
+  });
+
+  it('collects garbage before it refuses a large buffer, and only if memory is short', () => {
+    const headroom = new MemoryHeadroom(() => undefined);
+    const reclaimedMib = [700, 900];
+    const sampleOf = (residentMib: number): MemorySample => ({
+      limitBytes: 1000 * MIB,
+      source: '',
+      residentBytes: residentMib * MIB,
+      allocatedBytes: 0,
+      reclaim: () => (reclaimedMib.length > 0 ? sampleOf(reclaimedMib.shift() as number) : null),
+    });
+    headroom.onSample(sampleOf(875));
+    const outcomes = [10, 100, 100, 100, 50, 50].map(
+      (mib) => `${headroom.allocate(mib * MIB)} ${reclaimedMib.length}`,
+    );
+    assert.deepEqual(outcomes, ['true 2', 'true 1', 'true 1', 'false 0', 'true 0', 'false 0']);
+  });
+
+  it('drops cached child lists when it refuses a large buffer', () => {
+    const fixture = new HeadroomFixture();
+    fixture.setLimit(GIB);
+    const { headroom, state } = fixture.server;
+    const { childLists } = state.database.tree;
+    childLists.keep(1, new Uint8Array(100));
+    assert.ok(headroom.admitsBuffer(MIB) && childLists.bytes > 0);
+    assert.deepEqual([headroom.admitsBuffer(GIB), childLists.bytes], [false, 0]);
   });
 
   it('is low, then full, before ACLs exhaust the JavaScript heap', () => {

@@ -316,6 +316,8 @@ export class Headroom {
   /** Whether there is memory for a large reply. Logs refusals at a limited rate. */
   admitsBuffer(bytes: number): boolean {
     if (this.memory.allocate(bytes)) return true;
+    // Otherwise another parent's cached list could make every retry fail.
+    this.#database.tree.childLists.clear();
     if (this.#nowMs < this.#listLogAtMs) return false;
     this.#listLogAtMs = this.#nowMs + REFUSAL_LOG_MS;
     const why = `there is not enough free memory for its reply (${mibText(bytes)})`;

@@ -33,6 +33,8 @@ export interface MemorySample {
   readonly allocatedBytes: number;
   /** The limit of the JavaScript heap, if there is one. */
   readonly heapLimitBytes?: number;
+  /** Collects garbage and takes a new sample. Returns null if it is too soon to collect again. */
+  readonly reclaim?: () => MemorySample | null;
 }
 
 /** The memory available for data and watches under the given limit. */
@@ -118,10 +120,13 @@ export class MemoryHeadroom extends ResourceHeadroom {
     return Math.max(0, bytes - (this.limitBytes * RESERVE_PART) / 2);
   }
 
-  /** Whether the process can take one large buffer now. Earlier ones may not be collected yet. */
+  /** Whether the process can take one large buffer now. If memory is short, collects garbage. */
   allocate(bytes: number): boolean {
-    const residentBytes = (this.#sample?.residentBytes ?? 0) + this.#grantedBytes;
-    if (residentBytes + bytes > this.limitBytes * ALLOCATED_PART) return false;
+    const fits = (part: number): boolean =>
+      (this.#sample?.residentBytes ?? 0) + this.#grantedBytes + bytes <= this.limitBytes * part;
+    const reclaimed = fits(PRESSED_PART) ? null : this.#sample?.reclaim?.();
+    if (reclaimed) this.onSample(reclaimed);
+    if (!fits(ALLOCATED_PART)) return false;
     this.#grantedBytes += bytes;
     return true;
   }
