@@ -58,7 +58,13 @@ it('rejects a location that is both an address and a file, and unsafe output fil
     assert.throws(() => checkOutputName(name, false), /Cannot write/);
   }
   checkOutputName('a.snapshot', true);
-  const contents = { a: 'ZKSN', 'a.gz': gzipSync('ZKSN'), 'log.1': 'ZKLG', myid: '1' };
+  const contents = {
+    a: 'ZKSN',
+    'a.gz': gzipSync('ZKSN'),
+    'b.gz': 'ZKSN',
+    'log.1': 'ZKLG',
+    myid: '1',
+  };
   for (const [name, content] of Object.entries(contents)) {
     fs.writeFileSync(name, content);
     assert.throws(() => checkOutputName(name, false), /the file exists/);
@@ -74,6 +80,16 @@ it('rejects a location that is both an address and a file, and unsafe output fil
       assert.throws(() => checkOutputName(name, true), /a server would read/);
     }
     fs.rmSync(`version-2/${mark}`);
+  }
+  // Permissions do not restrict root, so the errors are simulated.
+  for (const [method, name] of [
+    ['openSync', 'a'],
+    ['readdirSync', 'version-2'],
+  ] as const) {
+    const { mock } = t.mock.method(fs, method, () => assert.fail('EACCES'));
+    assert.throws(() => checkOutputName(name, true), /cannot check .*EACCES/);
+    checkOutputName('.', true);
+    mock.restore();
   }
   fs.mkdirSync('archive');
   for (const file of ['archive/', './archive/', `${directory}/archive/`]) {
