@@ -12,6 +12,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { orElse } from '../../config/attempt.ts';
 import { makeDirectory } from '../../config/make-directory.ts';
+import { parseProperties } from '../../config/properties-file.ts';
 import { tryListen } from '../../host/port-trial.ts';
 import { serverLine, zooCfgText } from '../../host/server-files.ts';
 
@@ -116,10 +117,9 @@ function configText({ servers }: Plan, server: PlannedServer): string {
 function storedServerCount(dataDirectory: string): number {
   const present = fs.readdirSync(dataDirectory).filter((name) => /^server-[0-9]+$/.test(name));
   const listed = present.map((name) => {
-    const text = orElse('', () =>
-      fs.readFileSync(path.join(dataDirectory, name, 'zoo.cfg'), 'utf8'),
-    );
-    return text.match(/^server\.\d+=/gm)?.length ?? 0;
+    const file = path.join(dataDirectory, name, 'zoo.cfg');
+    const keys = orElse([], () => [...parseProperties(fs.readFileSync(file, 'latin1')).keys()]);
+    return keys.filter((key) => /^server\.\d+$/.test(key)).length;
   });
   return Math.max(present.length, ...listed);
 }
