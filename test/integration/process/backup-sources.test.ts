@@ -16,7 +16,9 @@ it('distinguishes a rebuilt ensemble from an old one with a higher zxid due to s
       const saves = join(old.directory, 'saves/');
       await oldClient.create('/old');
       for (let count = 0; count < 10; count++) await (await connect(old.connectString(1))).close();
-      await expect(0, /Saved/, 'snapshot', 'save', join(oldHome, 'zoo.cfg'), saves);
+      const config = join(oldHome, 'zoo.cfg');
+      await expect(1, /to save a subtree/, 'snapshot', 'save', `${config}:/app`, saves);
+      await expect(0, /Ignoring --id.*Saved/s, 'snapshot', 'save', config, saves, '--id', '7');
       await withServer(
         () => [],
         async (_, client, home) => {
