@@ -140,3 +140,13 @@ test('a truncated setWatches has no effect', () => {
   assert.deepEqual(watcher.take(), []);
   assert.equal(fixture.state.database.watches.pathCount, 0);
 });
+
+test('a create below an exhausted sequence counter is not missed', () => {
+  const { fixture, watcher } = bedWithWatcher();
+  fixture.create('/s');
+  const seen = fixture.zxid;
+  fixture.state.database.tree.raiseParent('/s', 0x7fffffff, seen);
+  fixture.create('/s/plain');
+  fixture.read(OpCode.setWatches2, setWatchesBody(seen, { child: ['/s'] }), ALICE, watcher);
+  assert.deepEqual(watcher.take(), ['children /s -1']);
+});

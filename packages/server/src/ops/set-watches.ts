@@ -18,6 +18,7 @@ import {
   readStringVector,
   ZXID_NONE,
 } from '@zabra/protocol';
+import { SEQUENCE_MAX } from '../tree/large-parents.ts';
 import { WatchMode } from '../tree/watch-mode.ts';
 import type { ReadOperation } from './operation.ts';
 import type { ReadContext } from './read-context.ts';
@@ -85,7 +86,8 @@ function catchUpChild(c: ReadContext, watcher: Watcher, path: string, relativeZx
   const ref = nodes.find(path);
   if (isVirtual(c, path)) c.database.watches.add(path, watcher.watcherId, WatchMode.CHILD);
   else if (ref === 0) tell(watcher, EventType.NODE_DELETED, path);
-  else if (nodes.pzxid(ref) > relativeZxid) {
+  // Once the sequence counter is exhausted, creates no longer change the pzxid.
+  else if (nodes.pzxid(ref) > relativeZxid || nodes.cversion(ref) === SEQUENCE_MAX) {
     tellReader(c, watcher, EventType.NODE_CHILDREN_CHANGED, path, ref);
   } else c.database.watches.add(path, watcher.watcherId, WatchMode.CHILD);
 }
