@@ -5,6 +5,7 @@
  */
 
 import { assert } from '../base/assert.ts';
+import type { JuteReader } from './jute-reader.ts';
 import { HeldBytes } from './held-bytes.ts';
 
 export abstract class StreamReader {
@@ -31,6 +32,11 @@ export abstract class StreamReader {
       if (this.held.length === 0) position = this.#deliver(buffer, position, end);
     }
     if (position < end && !this.#failed) this.held.append(buffer, position, end);
+  }
+
+  /** Points `r` at the undelivered bytes. They are valid until the next `push` or `resume`. */
+  peek(r: JuteReader): void {
+    r.reset(this.held.buffer, this.held.start, this.held.end);
   }
 
   pause(): void {

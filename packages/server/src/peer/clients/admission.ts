@@ -16,6 +16,7 @@ import type { ClientConnection, PendingRequest } from './client-connection.ts';
 import { HeldInput } from './held-input.ts';
 import { HeldRequests } from './held-requests.ts';
 import { LARGE_FRAME_BYTES, LargeInput } from './large-input.ts';
+import { SCANS } from './request-weight.ts';
 import { PIPELINE_LENGTH, PIPELINE_MS, WriteWindow } from './write-window.ts';
 
 /** A connection that was just paused may still deliver one socket read. */
@@ -28,16 +29,6 @@ const ORDERED_BYTES_MAX = (QUEUE_BYTES_MAX_DEFAULT / 4) * 3;
 const FEW_WRITES_BYTES = 4096;
 /** At this multiple of the buffer limit, connections that send more than a little are closed. */
 const FLOOD_FACTOR = 3;
-/** Reads that may visit many znodes. */
-const SCANS: ReadonlySet<number> = new Set([
-  OpCode.getChildren,
-  OpCode.getChildren2,
-  OpCode.getAllChildrenNumber,
-  OpCode.getEphemerals,
-  OpCode.multiRead,
-  OpCode.filteredList,
-  OpCode.filteredListWithStatsAndData,
-]);
 /** Queued reads cannot be spread over turns once a later write is in flight, so few may queue. */
 const QUEUED_SCANS_MAX = 32;
 /** A queued read takes about 500 bytes of heap. They may use a quarter of the buffer limit. */

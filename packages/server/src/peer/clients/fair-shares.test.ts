@@ -124,6 +124,23 @@ describe('fair shares', () => {
     assert.equal(crowd.filter((client) => client.raw().length > 0).length, 24 - answered);
   });
 
+  it('let light requests overtake a herd of large reads, which still advances', () => {
+    const fixture = bedWith({ '/large': 1_000_000, '/small': 10 });
+    const herd = upTo(40).map(() => fixture.client());
+    const [reader, writer] = [fixture.client(), fixture.client()];
+    for (const client of herd) client.getData(1, '/large');
+    pipeline(reader, 3, '/small');
+    writer.create(1, '/lock');
+    fixture.turn();
+    assert.deepEqual(reader.xids(), upTo(3));
+    for (let turn = 0; turn < 4; turn++) fixture.turn();
+    assert.deepEqual(writer.xids(), [1]);
+    const waiting = herd.filter((client) => client.raw().length === 0);
+    assert.ok(waiting.length >= 18, `${waiting.length} are waiting`);
+    fixture.run();
+    assert.ok(waiting.every((client) => client.raw().length > 0));
+  });
+
   it('keep reading a light writer while another fills globalOutstandingLimit', () => {
     const fixture = new ServerFixture({ globalOutstandingLimit: 100 });
     const [flood, light] = [fixture.client(), fixture.client()];

@@ -8,6 +8,9 @@
  * A connection within its budget is served immediately. A connection that overspends carries the
  * excess forward as a debt, and joins a queue. At the end of each iteration, the server serves this
  * queue for about one millisecond, smallest debt first. It always serves at least one connection.
+ *
+ * After a very long iteration, connections without debt join the queue too. Those whose next
+ * request is light have a separate budget, so that they do not wait for a herd of large reads.
  */
 
 /** Work that one connection may cause in a turn without waiting; about a millisecond. */
@@ -76,21 +79,27 @@ export class FairShares<Holder extends Shareholder> {
    * At most once a turn. A connection for which `hasWork` is false leaves the queue and keeps its
    * debt. `serve` may charge and enqueue again.
    */
-  serveWaiting(hasWork: (holder: Holder) => boolean, serve: (holder: Holder) => void): void {
+  serveWaiting(
+    hasWork: (holder: Holder) => boolean,
+    isLight: (holder: Holder) => boolean,
+    serve: (holder: Holder) => void,
+  ): void {
     // The sort is stable, so equal marks keep the order of arrival.
     const waiting = this.#waiting.sort((a, b) => a.workMark - b.workMark);
     this.#waiting = [];
     let budget = SHARE_WORK;
+    let lightBudget = SHARE_WORK;
     for (const holder of waiting) {
       const isDue = hasWork(holder);
-      if (isDue && budget <= 0) {
+      const isOutOfTurn = isDue && budget <= 0;
+      if (isOutOfTurn && (lightBudget <= 0 || holder.excessWork > 0 || !isLight(holder))) {
         this.#waiting.push(holder);
         continue;
       }
       holder.awaitsShare = false;
       // A large request that is still arriving is charged later: assume it is like the last one.
       const expected = isDue ? holder.excessWork : 0;
-      if (isDue) {
+      if (isDue && !isOutOfTurn) {
         this.#clock = Math.max(this.#clock, holder.workMark);
         holder.excessWork = 0;
       }
@@ -98,7 +107,8 @@ export class FairShares<Holder extends Shareholder> {
       this.#isServing = true;
       serve(holder);
       this.#isServing = false;
-      budget -= Math.max(this.#turnWork - before, expected);
+      if (isOutOfTurn) lightBudget -= this.#turnWork - before;
+      else budget -= Math.max(this.#turnWork - before, expected);
     }
   }
 }

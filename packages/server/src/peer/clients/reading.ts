@@ -15,6 +15,7 @@ import { outputBytesMax } from '../api/options.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection } from './client-connection.ts';
 import { ENTRY_WORK, FairShares, REQUEST_WORK, TURN_WORK_MAX } from './fair-shares.ts';
+import { hasLightRequest } from './request-weight.ts';
 
 /** A connection with more unsent output than this is choked: neither answered nor read. */
 const OUTPUT_HIGH_BYTES = 1 << 20;
@@ -266,7 +267,9 @@ export class Reading {
     const nowMs = this.#server.nowMs();
     if (this.#shares.hasWaiting && (!isWriting || nowMs >= this.#servedAtMs + YIELD_MS)) {
       this.#servedAtMs = nowMs;
-      this.#shares.serveWaiting(hasWork, (connection) => {
+      const { nodes } = this.#server.state.database.tree;
+      const isLight = (connection: ClientConnection) => hasLightRequest(connection, nodes);
+      this.#shares.serveWaiting(hasWork, isLight, (connection) => {
         answer(connection);
         this.#resume(connection);
       });
