@@ -211,8 +211,9 @@ export class Peer {
     this.#server.headroom.disk.onSpaces(spaces, this.#server.disk.unsyncedBytes);
   }
 
+  /** Includes connections that have not finished their TLS handshake. */
   get connectionCount(): number {
-    return this.#clients.connectionCount;
+    return this.#clients.connectionCount + this.tlsStats.handshakes.outstanding;
   }
 
   onMemory(sample: MemorySample): void {

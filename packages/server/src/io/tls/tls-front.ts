@@ -19,6 +19,7 @@ import { ExpiryWatch, firstExpiry } from './certificate-expiry.ts';
 import { isNamed } from './certificate-hosts.ts';
 import { certificateSubject, identitiesOf } from './certificate-subject.ts';
 import { currentAnchors, nextChangeMs } from './current-anchors.ts';
+import { HandshakeQueue } from './handshake-queue.ts';
 import { PeerTrust } from './peer-trust.ts';
 import { PemFiles } from './pem-files.ts';
 import { peerCertificate } from './presented-chain.ts';
@@ -57,14 +58,15 @@ export interface TlsFrontSettings extends TlsIdentity {
   readonly reloadsFiles: boolean;
   /** Maximum concurrent handshakes. */
   readonly handshakesMax: number;
-  /** At the limit, close the oldest handshake. If false, only a silent connection is closed. */
+  /** At the limit, close the oldest handshake. If false, only a silent or queued one is closed. */
   readonly closesOldest: boolean;
-  /** How long a unified port waits for the first byte. */
+  /** How long a connection may be silent or queued before its handshake starts. */
   readonly silenceMs: number;
 }
 
 interface Newcomer {
   readonly socket: net.Socket;
+  readonly address: string;
   readonly sinceMs: number;
   readonly onReady: OnReady;
 }
@@ -83,6 +85,7 @@ export class TlsFront {
   #anchorTimer: NodeJS.Timeout | undefined;
   /** Unfinished handshakes, keyed by both endpoints, oldest first. */
   readonly #newcomers = new Map<string, Newcomer>();
+  readonly #queue = new HandshakeQueue<string>();
 
   /** Throws ConfigError when the files cannot be used. */
   constructor(settings: TlsFrontSettings, log: Log, stats: Partial<TlsStats> = {}) {
@@ -170,37 +173,60 @@ export class TlsFront {
   /** Passes a connection that does not start with TLS to `onPlain`. */
   #greet(socket: net.Socket, onReady: OnReady, onPlain: (head: Uint8Array) => void): void {
     if (!this.#admit(socket, onReady)) return;
-    const timer = setTimeout(() => socket.destroy(), this.#settings.silenceMs);
+    const { silenceMs } = this.#settings;
+    const timer = setTimeout(() => {
+      if (socket.bytesRead === 0) socket.destroy();
+      else this.#shed(socket, `it has waited ${silenceMs} ms for other handshakes`);
+    }, silenceMs);
     const onClose = (): void => clearTimeout(timer);
     socket.once('close', onClose);
-    // The peer may half-close before it has sent anything.
+    // The peer may half-close before it has sent anything, or give up while it is queued.
     const onEnd = (): void => void socket.destroy();
     socket.once('end', onEnd);
     socket.once('data', (chunk: Buffer) => {
-      clearTimeout(timer);
-      socket.off('close', onClose);
-      socket.off('end', onEnd);
       socket.pause();
-      socket.unshift(chunk);
-      if (chunk[0] === TLS_FIRST_BYTE) this.#begin(socket);
-      else onPlain(chunk);
+      const isTls = chunk[0] === TLS_FIRST_BYTE;
+      const proceed = (): void => {
+        if (socket.destroyed) return;
+        clearTimeout(timer);
+        socket.off('close', onClose);
+        socket.off('end', onEnd);
+        socket.unshift(chunk);
+        if (isTls) this.#begin(socket);
+        else onPlain(chunk);
+      };
+      if (isTls) this.#queue.start(socket.remoteAddress ?? '', endsOf(socket), proceed);
+      else proceed();
     });
   }
 
-  #admit(socket: net.Socket, onReady: OnReady): boolean {
+  /** At the limit, closes either this connection or an earlier one. Returns false for this one. */
+  #makeRoom(socket: net.Socket): boolean {
     const { handshakesMax, closesOldest } = this.#settings;
     const [oldest] = this.#newcomers;
-    if (oldest !== undefined && this.#newcomers.size >= handshakesMax) {
-      if (!closesOldest && !isSilent(oldest[1])) {
-        this.#counts.refused++;
-        this.#refuse(socket, `${handshakesMax} handshakes are already in progress`);
-        return false;
-      }
+    if (oldest === undefined || this.#newcomers.size < handshakesMax) return true;
+    const surplus = this.#newcomers.get(this.#queue.surplusFor(socket.remoteAddress ?? '') ?? '');
+    if (surplus === undefined && (closesOldest || isSilent(oldest[1]))) {
       this.#forget(oldest[0]);
       oldest[1].socket.destroy();
+      return true;
     }
-    const ends = endsOf(socket);
-    this.#newcomers.set(ends, { socket, sinceMs: performance.now(), onReady });
+    const setting = closesOldest ? '' : ' (netty.server.outstandingHandshake.limit)';
+    const reason = `${handshakesMax} handshakes are already in progress${setting}`;
+    this.#shed(surplus?.socket ?? socket, reason);
+    return surplus !== undefined;
+  }
+
+  #shed(socket: net.Socket, reason: string): void {
+    this.#counts.refused++;
+    this.#take(socket);
+    this.#refuse(socket, reason);
+  }
+
+  #admit(socket: net.Socket, onReady: OnReady): boolean {
+    if (!this.#makeRoom(socket)) return false;
+    const [ends, address] = [endsOf(socket), socket.remoteAddress ?? ''];
+    this.#newcomers.set(ends, { socket, address, sinceMs: performance.now(), onReady });
     this.#counts.outstanding++;
     socket.once('close', () => {
       // Probes that only test the port are routine, so log them at debug level.
@@ -217,8 +243,20 @@ export class TlsFront {
   }
 
   #onSecure(socket: TLSSocket): void {
+    const ends = endsOf(socket);
+    // Without a valid certificate there is little to check, and a refusal must be logged.
+    if (!socket.authorized || !this.#newcomers.has(ends)) {
+      this.#check(socket);
+      return;
+    }
+    const onError = (): void => void socket.destroy();
+    socket.on('error', onError);
+    this.#queue.finish(ends, () => this.#check(socket.off('error', onError)));
+  }
+
+  #check(socket: TLSSocket): void {
     const onReady = this.#take(socket);
-    if (onReady === undefined) {
+    if (onReady === undefined || socket.destroyed) {
       socket.destroy();
       return;
     }
@@ -274,9 +312,12 @@ export class TlsFront {
   }
 
   #forget(ends: string): boolean {
-    const wasThere = this.#newcomers.delete(ends);
-    if (wasThere) this.#counts.outstanding--;
-    return wasThere;
+    const newcomer = this.#newcomers.get(ends);
+    if (newcomer === undefined) return false;
+    this.#newcomers.delete(ends);
+    this.#queue.remove(newcomer.address, ends);
+    this.#counts.outstanding--;
+    return true;
   }
 
   #refuse(socket: net.Socket, reason: string): void {
