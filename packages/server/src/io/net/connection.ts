@@ -308,7 +308,8 @@ export class Connection {
     this.#events.onBytes(this, buffer, start, end);
     // Apply this immediately: a busy socket would be read many times before the turn ends.
     const socket = this.#socket;
-    if (this.output.pauseReading && socket !== null) this.#setPaused(socket, true);
+    const { pauseReading, destroy } = this.output;
+    if ((pauseReading || destroy) && socket !== null) this.#setPaused(socket, true);
   }
 
   #onEnd(): void {

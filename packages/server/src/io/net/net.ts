@@ -21,6 +21,7 @@ import { Connection, type ConnectionEvents } from './connection.ts';
 import { isHiddenByLoopback, listenAt } from './listening.ts';
 import { NameResolver } from './name-resolver.ts';
 import type { SocketGate } from './socket-gate.ts';
+import { TlsInputBrake } from './tls-input-brake.ts';
 
 export type Direction = 'accepted' | 'dialed';
 
@@ -70,6 +71,7 @@ export class Network {
   readonly #connections = new Map<Output, Connection>();
   /** The connections that `sweep` must visit, so that idle ones cost nothing. */
   readonly #unswept = new Set<Connection>();
+  readonly #brake = new TlsInputBrake();
 
   constructor(options: NetworkOptions, events: NetworkEvents) {
     this.#options = options;
@@ -200,6 +202,7 @@ export class Network {
       this.#connections.set(output, connection);
       const shared = isBare && sharedReads ? sharedReadSocket(stream, connection) : null;
       connection.attach(shared ?? stream, shared !== null);
+      if (output.lane === 'client' && 'encrypted' in stream) this.#brake.add(stream);
       (shared ?? stream).resume();
     };
     if (isBare) {

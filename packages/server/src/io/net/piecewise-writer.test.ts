@@ -33,7 +33,7 @@ async function largestPiece(socketCount: number): Promise<number> {
 }
 
 it('writes everything in order, in smaller pieces while there are many sockets', async () => {
-  assert.equal(await largestPiece(1000), 16_384);
+  assert.equal(await largestPiece(1000), 16_000);
   assert.equal(await largestPiece(2), 131_072);
 });
 

@@ -7,8 +7,8 @@
 
 import { Writable } from 'node:stream';
 
-/** The maximum payload of one TLS record. */
-const PIECE_BYTES_MIN = 16 * 1024;
+/** With its TLS overhead, this still fits into one of Node's buffers of 16 KiB. */
+const PIECE_BYTES_MIN = 16_000;
 const PIECE_BYTES_MAX = 128 * 1024;
 /** The buffer budget, which is divided among the open sockets of this process. */
 const SHARED_BYTES = 4 << 20;

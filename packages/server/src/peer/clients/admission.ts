@@ -17,6 +17,7 @@ import { HeldInput } from './held-input.ts';
 import { HeldRequests } from './held-requests.ts';
 import { LARGE_FRAME_BYTES, LargeInput } from './large-input.ts';
 import { SCANS } from './request-weight.ts';
+import { TlsBuffers } from './tls-buffers.ts';
 import { PIPELINE_LENGTH, PIPELINE_MS, WriteWindow } from './write-window.ts';
 
 /** A connection that was just paused may still deliver one socket read. */
@@ -41,6 +42,7 @@ const isScan = ({ kind, opcode }: PendingRequest): boolean => kind !== 'order' &
 
 export class Admission {
   readonly heldInput = new HeldInput();
+  readonly tlsBuffers: TlsBuffers;
   readonly #server: ServerContext;
   readonly #config: ThrottleConfig;
   /** Requests above this size count as large. */
@@ -71,6 +73,7 @@ export class Admission {
   constructor(server: ServerContext) {
     const { throttle, juteMaxBufferBytes, ensemble } = server.config;
     this.#server = server;
+    this.tlsBuffers = new TlsBuffers(server);
     this.#config = throttle;
     const { largeRequestBytes } = throttle;
     this.#smallBytesMax = largeRequestBytes < 0 ? Number.POSITIVE_INFINITY : largeRequestBytes;

@@ -131,6 +131,7 @@ export class Clients implements ConnectionOwner {
     this.stats.bytesReceived += end - start;
     // Shed load before copying the input: one turn's copies would not be garbage collected in time.
     if (this.requests.admission.shed(connection, end - start)) return;
+    this.requests.admission.tlsBuffers.onTraffic(connection, end - start);
     if (connection.state === 'open') reading.onInput(connection, end - start);
     reader.push(buffer, start, end);
     if (reading.isWaiting(connection)) {
@@ -152,6 +153,7 @@ export class Clients implements ConnectionOwner {
     this.#reading.submitRemaining(connection, this.#goOn);
     this.#connections.remove(connection);
     this.#reading.forget(connection);
+    this.requests.admission.tlsBuffers.forget(connection);
     this.#words.onClosed(connection);
     connection.state = 'closing';
     if (connection.session !== null) this.sessions.release(connection.session, connection);
@@ -240,6 +242,7 @@ export class Clients implements ConnectionOwner {
     reading.tellEvents();
     reading.readOn(this.#goOn, this.requests.admission.hasFewWrites);
     if (this.state.deliverEvents(this.#server.nowMs())) this.ready.wantsTurn = true;
+    this.requests.admission.tlsBuffers.tick();
   }
 
   /** Pauses slow readers, and closes those whose output exceeds the limit. */

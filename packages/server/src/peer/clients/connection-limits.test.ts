@@ -85,9 +85,9 @@ it('a process near its memory limit accepts few of very many connections', () =>
     return clients.filter(({ closed }) => closed === '').length;
   };
   assert.equal(acceptedOf(1010, '10.0.0.1', 99), 1000);
-  assert.equal(acceptedOf(10, '10.0.0.1', 93), 10);
-  assert.equal(acceptedOf(10, '10.0.0.1', 95), 0);
-  assert.equal(acceptedOf(10, '10.0.0.2', 95), 4);
-  assert.equal(acceptedOf(10, '10.0.0.3', 98), 0);
-  assert.equal(acceptedOf(10, '127.0.0.1', 98), 4);
+  assert.equal(acceptedOf(10, '10.0.0.1', 91), 10);
+  assert.equal(acceptedOf(10, '10.0.0.1', 93), 0);
+  assert.equal(acceptedOf(10, '10.0.0.2', 93), 4);
+  assert.equal(acceptedOf(10, '10.0.0.3', 96), 0);
+  assert.equal(acceptedOf(10, '127.0.0.1', 96), 4);
 });

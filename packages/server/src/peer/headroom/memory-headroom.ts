@@ -11,6 +11,8 @@ import { type HeadroomLog, Level, mibText, ResourceHeadroom } from './resource-h
 
 const MIB = 1 << 20;
 const BUFFER_BYTES_MIN = 4 * MIB;
+/** What a burst of requests or replies can allocate before the server reacts. */
+const BURST_BYTES = 32 * MIB;
 /** Fractions of the memory limit. */
 const RESERVE_PART = 1 / 16;
 const PRESSED_PART = 0.92;
@@ -110,9 +112,19 @@ export class MemoryHeadroom extends ResourceHeadroom {
 
   /** How many connections one address may have on a server that has very many in total. */
   connectionsAllowed(isLocal: boolean): number {
-    const part = (this.#sample?.residentBytes ?? 0) / this.limitBytes;
-    if (part <= GROWN_PART) return Number.POSITIVE_INFINITY;
-    return isLocal || part <= ALLOCATED_PART ? SCARCE_CONNECTIONS : 0;
+    if (this.#isBelow(GROWN_PART)) return Number.POSITIVE_INFINITY;
+    return isLocal || this.hasBufferRoom ? SCARCE_CONNECTIONS : 0;
+  }
+
+  /** Whether the process has room for a burst of requests and replies on its connections. */
+  get hasBufferRoom(): boolean {
+    return this.#isBelow(ALLOCATED_PART);
+  }
+
+  /** Whether the process would stay below this fraction of the limit during such a burst. */
+  #isBelow(part: number): boolean {
+    const burstBytes = Math.min(BURST_BYTES, this.limitBytes / 8);
+    return (this.#sample?.residentBytes ?? 0) + burstBytes <= this.limitBytes * part;
   }
 
   /** The bytes to count as data so that an operation of this size fits, given half the reserve. */

@@ -1,0 +1,26 @@
+/** Tests which TLS connections are closed to free their buffers. */
+
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
+import { ENLARGED_KEPT } from './tls-buffers.ts';
+
+it('closes the TLS connections with the oldest large requests, only if memory is short', () => {
+  const fixture = new ServerFixture({ maxClientCnxns: 0 });
+  const clients = Array.from({ length: ENLARGED_KEPT + 4 }, () => fixture.client());
+  // Client 0 is plaintext, and client 1 sends only a small request.
+  for (const { connection } of clients.slice(1)) connection.isSecure = true;
+  const closedAfter = (residentMib: number, senders: readonly number[]): number[] => {
+    const sample = { limitBytes: 512 << 20, source: '', allocatedBytes: 0 };
+    fixture.server.headroom.memory.onSample({ ...sample, residentBytes: residentMib << 20 });
+    for (const n of senders) clients[n]?.setData(1, '/', new Uint8Array(n === 1 ? 10 : 8000));
+    fixture.run();
+    return clients.flatMap(({ closed }, n) => (closed === '' ? [] : [n]));
+  };
+  assert.deepEqual(closedAfter(440, [...clients.keys()]), []);
+  assert.deepEqual(closedAfter(470, [0, 1]), []);
+  assert.deepEqual(closedAfter(470, [2]), [3]);
+  assert.deepEqual(closedAfter(470, [2, 2, 2]), [3, 4]);
+  clients[1]?.getData(2, '/');
+  assert.deepEqual(closedAfter(470, []), [3, 4, 5]);
+});

@@ -1,0 +1,49 @@
+/**
+ * Frees the buffers of TLS connections when the process nears its memory limit (ADR 33). After a
+ * large message, Node keeps up to 130 KiB of extra buffers for a TLS socket until it closes. The
+ * server therefore closes the connections whose last large message is oldest. Their clients
+ * reconnect with small buffers, and keep their sessions.
+ */
+
+import type { ServerContext } from '../context/server-context.ts';
+import type { ClientConnection } from './client-connection.ts';
+
+const SMALL_BYTES_MAX = 4096;
+/** This many enlarged connections use too little memory to be worth closing. */
+export const ENLARGED_KEPT = 64;
+
+export class TlsBuffers {
+  readonly #server: ServerContext;
+  /** Ordered by their last large message, oldest first. */
+  readonly #enlarged = new Set<ClientConnection>();
+
+  constructor(server: ServerContext) {
+    this.#server = server;
+  }
+
+  /** At the end of each turn, before its output is sent. */
+  tick(): void {
+    for (const output of this.#server.ready.outputs) {
+      if (output.lane !== 'client') continue;
+      const sharedBytes = output.shared?.[0]?.bytes.length ?? 0;
+      this.onTraffic(output as ClientConnection, output.bytes.position + sharedBytes);
+    }
+  }
+
+  /** Closes at most one other connection, so that memory is freed as fast as it is taken. */
+  onTraffic(connection: ClientConnection, bytes: number): void {
+    if (!connection.isSecure || bytes <= SMALL_BYTES_MAX || connection.destroy) return;
+    this.#enlarged.delete(connection);
+    this.#enlarged.add(connection);
+    if (this.#enlarged.size <= ENLARGED_KEPT || this.#server.headroom.memory.hasBufferRoom) return;
+    const [oldest = connection] = this.#enlarged;
+    this.#enlarged.delete(oldest);
+    const why = 'its TLS buffers have grown, and memory is short (see zabra.memoryLimit)';
+    this.#server.log('warn', 'Headroom', `Closing ${oldest.address}: ${why}`);
+    oldest.closeNow();
+  }
+
+  forget(connection: ClientConnection): void {
+    this.#enlarged.delete(connection);
+  }
+}
