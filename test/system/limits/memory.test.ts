@@ -12,11 +12,13 @@ import { it, type TestContext } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { ZooKeeperClient } from '@zabra/client';
+import { OpCode } from '@zabra/protocol';
 import { PATIENT, TestEnsemble } from '../../integration/process/ensemble.ts';
 import { ROOT, type ServerProcess } from '../../integration/process/server-process.ts';
 import { waitFor } from '../../integration/process/wait-for.ts';
 import { connectTo, Filling, fillWithWatches, gaugeOf, isAccepted } from './filling.ts';
 import { MemoryGroup } from './memory-group.ts';
+import { frameOf, TlsCrowd } from './tls-crowd.ts';
 
 const execute = promisify(execFile);
 const MIB = 1 << 20;
@@ -363,4 +365,30 @@ trial('one write from each of thousands of connections does not kill a full memb
     for (const client of clients) client.abandon();
   }
   t.checkAlive('a burst of writes');
+});
+
+nightTrial('TLS clients that connect, read and write at once do not kill a member', async (t) => {
+  const crowd = new TlsCrowd();
+  try {
+    for (const server of t.servers) crowd.configure(server);
+    await t.restartAll();
+    const [path, data] = [Buffer.from('/data-0/0'), new Uint8Array(100_000)];
+    await t.fillUp(new Filling('/data', data.length), data.length);
+    const leader = await t.leader();
+    let count = 0;
+    await waitFor('a refused connection', DEADLINE_MS, async () => {
+      count += await crowd.join(leader, 500);
+      return /Too many connections from .* while memory is low/.test(leader.log());
+    });
+    assert.ok((await crowd.ask(frameOf(1, OpCode.getData, path), data.length)) > count / 2);
+    t.checkAlive(`reads by ${count} TLS clients`);
+    process.kill(leader.pid, 'SIGSTOP');
+    const writes = crowd.ask(frameOf(2, OpCode.setData, path, data, -1), 88);
+    await setImmediate();
+    process.kill(leader.pid, 'SIGCONT');
+    assert.ok((await writes) > 0);
+    t.checkAlive('their writes');
+  } finally {
+    crowd.close();
+  }
 });
