@@ -157,6 +157,12 @@ describe('TlsFront, a secure port', () => {
     assert.equal(await hello(seat, ours.issue({ subject: ALICE, ips: ['127.0.0.1'] })), '<hello>');
   });
 
+  it('counts refused certificates as failed handshakes', async () => {
+    const seat = await open();
+    for (const pem of [null, stale, stranger, alice]) await hello(seat, pem);
+    assert.deepEqual(seat.handshakes, { outstanding: 0, failed: 3, refused: 0 });
+  });
+
   it('limits handshakes in progress, and forgets those that fail', async () => {
     const seat = await open({ handshakesMax: 2 });
     for (let count = 0; count < 6; count++) {

@@ -263,7 +263,7 @@ export class TlsFront {
     const certificate = peerCertificate(socket);
     const objection = this.#objection(socket, certificate);
     if (objection !== null) {
-      this.#refuse(socket, objection);
+      this.#fail(socket, objection);
       return;
     }
     const admit = (): void => {
@@ -274,7 +274,7 @@ export class TlsFront {
     else {
       this.trust.check(socket, (reason) => {
         if (reason === null) admit();
-        else this.#refuse(socket, reason);
+        else this.#fail(socket, reason);
       });
     }
   }
@@ -299,9 +299,13 @@ export class TlsFront {
 
   #onFailed(error: Error, socket: TLSSocket): void {
     if (this.#take(socket) === undefined) return;
-    this.#counts.failed++;
     // OpenSSL's `reason` omits the source location that its message includes.
-    this.#refuse(socket, (error as { reason?: string }).reason ?? error.message);
+    this.#fail(socket, (error as { reason?: string }).reason ?? error.message);
+  }
+
+  #fail(socket: TLSSocket, reason: string): void {
+    this.#counts.failed++;
+    this.#refuse(socket, reason);
   }
 
   #take(socket: net.Socket): OnReady | undefined {

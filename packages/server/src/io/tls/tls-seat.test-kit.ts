@@ -55,6 +55,7 @@ let fronts: TlsFront[] = [];
 export interface Seat {
   readonly world: World;
   readonly log: string[];
+  readonly handshakes: { readonly failed: number };
 }
 
 export async function open(
@@ -62,8 +63,11 @@ export async function open(
   kind: ListenKind = 'secureClient',
 ): Promise<Seat> {
   const log: string[] = [];
-  const front = new TlsFront({ ...SETTINGS, ...changes }, (level, message) =>
-    log.push(`${level} ${message}`),
+  const handshakes = { outstanding: 0, failed: 0, refused: 0 };
+  const front = new TlsFront(
+    { ...SETTINGS, ...changes },
+    (level, message) => log.push(`${level} ${message}`),
+    { handshakes },
   );
   fronts.push(front);
   const prefaces = { secureClient: front.secure, client: front.unified };
@@ -71,7 +75,7 @@ export async function open(
   world.machine.onInput = (heard, output) => {
     if (heard.what === 'client bytes') world.machine.write(output as Output, `<${heard.text}>`);
   };
-  return { world, log };
+  return { world, log, handshakes };
 }
 
 export function connect({ world }: Seat, pem: string | null, more: tls.ConnectionOptions = {}) {
