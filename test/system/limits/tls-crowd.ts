@@ -49,6 +49,8 @@ export class TlsCrowd {
       const localAddress = `127.0.1.${1 + (n % ADDRESS_COUNT)}`;
       const options = { host: '127.0.0.1', port, localAddress, secureContext };
       const socket = tls.connect(options).on('error', () => socket.destroy());
+      // With small records, the server pauses a socket before it has seen much of its input.
+      if (n % 4 > 0) socket.setMaxSendFragment(4096);
       this.#sockets.add(socket);
       return socket.on('close', () => this.#sockets.delete(socket));
     });

@@ -46,8 +46,11 @@ function tradeMemoryForSpeed(): void {
   v8.setFlagsFromString('--max-inlined-bytecode-size-cumulative=3000');
 }
 
-/** `configuredBytes` is `zabra.memoryLimit`, 0 if it is not set. The first call is synchronous. */
-export function watchMemory(configuredBytes: number, server: Watched): void {
+/**
+ * `configuredBytes` is `zabra.memoryLimit`, 0 if it is not set. The first sample is synchronous.
+ * Returns a function that measures the free bytes between samples.
+ */
+export function watchMemory(configuredBytes: number, server: Watched): () => number {
   let limit = limitOf(configuredBytes);
   if (hasSpareMemory(configuredBytes)) tradeMemoryForSpeed();
   let limitAtMs = performance.now();
@@ -81,6 +84,7 @@ export function watchMemory(configuredBytes: number, server: Watched): void {
     setTimeout(look, part > NEAR_PART ? NEAR_MS : FAR_MS).unref();
   };
   look();
+  return () => limit.limitBytes - usageOf(server).residentBytes;
 }
 
 function limitOf(configuredBytes: number): Pick<MemorySample, 'limitBytes' | 'source'> {

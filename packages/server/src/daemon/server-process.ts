@@ -61,6 +61,7 @@ export class ServerProcess {
   readonly #health: HealthServer | null;
   /** The Prometheus port and the AdminServer. Their failures do not stop the server. */
   readonly #extras: readonly Extra[];
+  #freeBytes = (): number => Infinity;
 
   /** `onExit` is called once, after the state machine has stopped and its output was sent. */
   constructor(settings: ServerSettings, fences: Fences, log: LogSink, onExit: LoopParts['onExit']) {
@@ -98,7 +99,12 @@ export class ServerProcess {
               forget: (lane, id) => this.#kerberos?.forget(lane, id),
             },
       clock: systemClock,
-      network: { ...edge, gate, prefaces: serverPrefaces(edge, log, this.#peer.tlsStats) },
+      network: {
+        ...edge,
+        gate,
+        prefaces: serverPrefaces(edge, log, this.#peer.tlsStats),
+        freeBytes: () => this.#freeBytes(),
+      },
       onEvents: log,
       onExit,
     });
@@ -115,7 +121,7 @@ export class ServerProcess {
     await this.#openKerberos();
     await watchOpenFiles((count, countMax) => this.#peer.onOpenFiles(count, countMax));
     await watchDiskSpace(directories, (spaces) => this.#peer.onDiskSpace(spaces));
-    watchMemory(this.#settings.edge.memoryLimitBytes, this.#peer);
+    this.#freeBytes = watchMemory(this.#settings.edge.memoryLimitBytes, this.#peer);
     const isServing = () => this.#peer.status().serving;
     removeMarkerInTime(directories, isServing, (message) => this.#say('warn', 'Peer', message));
     if (this.#health !== null) {

@@ -308,8 +308,9 @@ export class Connection {
     this.#events.onBytes(this, buffer, start, end);
     // Apply this immediately: a busy socket would be read many times before the turn ends.
     const socket = this.#socket;
-    const { pauseReading, destroy } = this.output;
-    if ((pauseReading || destroy) && socket !== null) this.#setPaused(socket, true);
+    // Reads from a TLS client allocate memory, even if the input is then discarded.
+    const isWasteful = this.output.destroy && this.#sink !== socket;
+    if ((this.output.pauseReading || isWasteful) && socket !== null) this.#setPaused(socket, true);
   }
 
   #onEnd(): void {

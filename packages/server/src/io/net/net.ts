@@ -61,6 +61,8 @@ export interface NetworkOptions {
   /** On ports without a preface, the protocol starts at the first byte. */
   readonly prefaces: Readonly<Partial<Record<ListenKind, Preface>>>;
   readonly gate: SocketGate;
+  /** Measures how far the process is below its memory limit. */
+  readonly freeBytes?: () => number;
 }
 
 export class Network {
@@ -71,7 +73,7 @@ export class Network {
   readonly #connections = new Map<Output, Connection>();
   /** The connections that `sweep` must visit, so that idle ones cost nothing. */
   readonly #unswept = new Set<Connection>();
-  readonly #brake = new TlsInputBrake();
+  readonly #brake = new TlsInputBrake(() => this.#options.freeBytes?.() ?? Infinity);
 
   constructor(options: NetworkOptions, events: NetworkEvents) {
     this.#options = options;

@@ -3,46 +3,65 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import type net from 'node:net';
-import { it } from 'node:test';
+import { it, type TestContext } from 'node:test';
 import tls from 'node:tls';
 import { ours, SERVER, until, useSeats } from '../tls/tls-seat.test-kit.ts';
 import { FEW_SOCKETS, SENDERS_MAX, TlsInputBrake } from './tls-input-brake.ts';
 
+const COUNT = FEW_SOCKETS + SENDERS_MAX;
+
 useSeats();
 
-it('spreads large input over iterations, and neither loses nor starves any', async (t) => {
+/** Records which sockets were read in each iteration, by the order in which they connected. */
+async function crowdOf(t: TestContext, freeBytes: () => number) {
   const pem = ours.issue(SERVER);
-  const brake = new TlsInputBrake();
-  const received = new Map<net.Socket, number>();
-  const inIteration = new Set<net.Socket>();
-  const clients: net.Socket[] = [];
-  let [mostAtOnce, iterations, longestWait] = [0, 0, 0];
+  const brake = new TlsInputBrake(freeBytes);
+  const clients: tls.TLSSocket[] = [];
+  const iterations: Set<number>[] = [];
+  let [isOver, missingBytes] = [true, 0];
   const server = tls.createServer({ key: pem, cert: pem }, (socket) => {
-    received.set(socket, 0);
+    const id = clients.length - 1;
     brake.add(socket.on('error', () => socket.destroy()));
     socket.on('data', ({ length }: Buffer) => {
-      if (received.get(socket) === 0) longestWait = iterations;
-      received.set(socket, (received.get(socket) ?? 0) + length);
-      if (inIteration.size === 0) iterations++;
-      if (inIteration.size === 0) setImmediate(() => inIteration.clear());
-      mostAtOnce = Math.max(mostAtOnce, inIteration.add(socket).size);
+      if (isOver) {
+        isOver = false;
+        iterations.push(new Set());
+        setImmediate(() => (isOver = true));
+      }
+      iterations.at(-1)?.add(id);
+      missingBytes -= length;
     });
   });
   t.after(() => [server.close(), clients.map((client) => client.destroy())]);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as net.AddressInfo;
   const secureContext = tls.createSecureContext({ ca: ours.pem });
-  while (clients.length < FEW_SOCKETS + SENDERS_MAX) {
+  while (clients.length < COUNT) {
     const client = tls.connect({ host: '127.0.0.1', port, servername: 'localhost', secureContext });
-    clients.push(client);
-    await once(client, 'secureConnect');
+    clients.push(client.setNoDelay());
+    await once(server, 'secureConnection');
+    client.setMaxSendFragment(1024);
   }
-  await until(() => received.size === clients.length);
-  const [rounds, chunk] = [20, new Uint8Array(8000)];
-  for (let round = 0; round < rounds; round++) {
-    await Promise.all(clients.map((client) => new Promise((done) => client.write(chunk, done))));
-  }
-  await until(() => [...received.values()].every((bytes) => bytes === rounds * chunk.length));
-  assert.ok(mostAtOnce <= SENDERS_MAX, `${mostAtOnce} sockets were read in one iteration`);
-  assert.ok(longestWait < rounds / 2, `a socket waited for ${longestWait} iterations`);
+  /** All clients send large input in small records, except that the last one sends a byte. */
+  return async (rounds: number): Promise<Set<number>[]> => {
+    const write = (client: net.Socket, id: number) => {
+      const chunk = new Uint8Array(id === COUNT - 1 ? 1 : 8000);
+      missingBytes += chunk.length;
+      return new Promise((done) => client.write(chunk, done));
+    };
+    for (let round = 0; round < rounds; round++) await Promise.all(clients.map(write));
+    await until(() => missingBytes === 0);
+    return iterations.splice(0);
+  };
+}
+
+it('brakes only when memory is short, starves no socket, and favours light ones', async (t) => {
+  let freeBytes = 0;
+  const flood = await crowdOf(t, () => freeBytes);
+  const braked = await flood(20);
+  assert.ok(braked.every(({ size }) => size < 2 * SENDERS_MAX));
+  assert.equal(new Set(braked.slice(0, 10).flatMap((ids) => [...ids])).size, COUNT);
+  assert.ok((await flood(1)).slice(0, 3).some((ids) => ids.has(COUNT - 1)));
+  freeBytes = 1 << 30;
+  assert.ok((await flood(1)).some(({ size }) => size > 2 * SENDERS_MAX));
 });

@@ -1,6 +1,6 @@
 /**
- * Limits how many TLS clients can deliver large input in one iteration of the event loop. Node
- * allocates over 100 KiB for each such socket before the server sees the data, and a closed socket
+ * Stops reading from TLS clients for the rest of a loop iteration when memory runs short. Node
+ * allocates over 100 KiB for a large read before the server sees the data, and a closed socket
  * frees its memory only after the iteration. Thousands of simultaneous writes could therefore
  * exhaust the memory before the server can react.
  *
@@ -11,9 +11,9 @@
 import type net from 'node:net';
 
 const SMALL_BYTES_MAX = 4096;
+/** Free memory is checked each time that this many sockets have delivered large input. */
 export const SENDERS_MAX = 32;
-/** Braking visits every socket, so with thousands of sockets the limit is this fraction of them. */
-const SENDERS_PART = 1 / 64;
+const FREE_BYTES_MIN = 40 << 20;
 /** The input of this many sockets always fits into memory. */
 export const FEW_SOCKETS = 128;
 
@@ -25,26 +25,40 @@ interface Handle {
 }
 
 export class TlsInputBrake {
+  readonly #freeBytes: () => number;
+  /** In the order in which they are restarted: light clients first, recent senders last. */
   readonly #sockets = new Set<net.Socket>();
+  /** The input of each socket in this iteration. One read can deliver many small TLS records. */
+  readonly #bytesOf = new Map<net.Socket, number>();
   /** The sockets that have delivered large input in this iteration. */
   readonly #senders = new Set<net.Socket>();
   /** Earlier senders. They stay stopped until all other sockets have been read, so none starves. */
   readonly #served = new Set<net.Socket>();
   #isBraking = false;
 
+  constructor(freeBytes: () => number) {
+    this.#freeBytes = freeBytes;
+  }
+
   add(socket: net.Socket): void {
     this.#sockets.add(socket);
     socket.once('close', () => this.#sockets.delete(socket));
-    socket.on('data', ({ length }: Buffer) => {
-      if (length > SMALL_BYTES_MAX && this.#sockets.size > FEW_SOCKETS) this.#onLarge(socket);
-    });
+    // `data` events would miss the input that a paused socket reads ahead.
+    const push = socket.push.bind(socket);
+    socket.push = (chunk: Buffer | null): boolean => {
+      if (chunk !== null && this.#sockets.size > FEW_SOCKETS) this.#onInput(socket, chunk.length);
+      return push(chunk);
+    };
   }
 
-  #onLarge(socket: net.Socket): void {
-    if (this.#senders.size + this.#served.size === 0) setImmediate(() => this.#endIteration());
+  #onInput(socket: net.Socket, length: number): void {
+    if (this.#bytesOf.size + this.#served.size === 0) setImmediate(() => this.#endIteration());
+    const bytes = (this.#bytesOf.get(socket) ?? 0) + length;
+    this.#bytesOf.set(socket, bytes);
+    if (bytes <= SMALL_BYTES_MAX || this.#senders.has(socket)) return;
     this.#senders.add(socket);
-    const sendersMax = Math.max(SENDERS_MAX, this.#sockets.size * SENDERS_PART);
-    if (this.#isBraking || this.#senders.size < sendersMax) return;
+    if (this.#sockets.delete(socket)) this.#sockets.add(socket);
+    if (this.#senders.size % SENDERS_MAX !== 0 || this.#freeBytes() > FREE_BYTES_MIN) return;
     this.#isBraking = true;
     for (const one of this.#sockets) handleOf(one)?.readStop?.();
   }
@@ -58,6 +72,7 @@ export class TlsInputBrake {
       for (const socket of this.#served) restart(socket);
       this.#served.clear();
     }
+    this.#bytesOf.clear();
     this.#senders.clear();
     this.#isBraking = false;
   }

@@ -23,4 +23,17 @@ it('closes the TLS connections with the oldest large requests, only if memory is
   assert.deepEqual(closedAfter(470, [2, 2, 2]), [3, 4]);
   clients[1]?.getData(2, '/');
   assert.deepEqual(closedAfter(470, []), [3, 4, 5]);
+  const piecemeal = fixture.client();
+  piecemeal.connection.isSecure = true;
+  const frame = Buffer.alloc(6000);
+  frame.writeInt32BE(2 * frame.length);
+  for (let at = 0; at < frame.length; at += 500) {
+    fixture.onClientBytes(piecemeal.connection.id, frame.subarray(at, at + 500));
+  }
+  assert.deepEqual(closedAfter(470, []), [3, 4, 5, 6]);
+  const { connection } = fixture.client();
+  connection.isSecure = true;
+  fixture.clients.requests.admission.putOff(connection);
+  fixture.clients.requests.admission.tlsBuffers.tick();
+  assert.deepEqual(closedAfter(470, []), [3, 4, 5, 6, 7]);
 });

@@ -16,6 +16,8 @@ export class TlsBuffers {
   readonly #server: ServerContext;
   /** Ordered by their last large message, oldest first. */
   readonly #enlarged = new Set<ClientConnection>();
+  /** Uncounted traffic in this turn. A large message can arrive in many small TLS records. */
+  readonly #bytesOf = new Map<ClientConnection, number>();
 
   constructor(server: ServerContext) {
     this.#server = server;
@@ -26,13 +28,20 @@ export class TlsBuffers {
     for (const output of this.#server.ready.outputs) {
       if (output.lane !== 'client') continue;
       const sharedBytes = output.shared?.[0]?.bytes.length ?? 0;
-      this.onTraffic(output as ClientConnection, output.bytes.position + sharedBytes);
+      const connection = output as ClientConnection;
+      // A throttled socket reads ahead, and the server does not see how much.
+      const unseenBytes = connection.throttled ? SMALL_BYTES_MAX + 1 : 0;
+      this.onTraffic(connection, output.bytes.position + sharedBytes + unseenBytes);
     }
+    if (this.#bytesOf.size > 0) this.#bytesOf.clear();
   }
 
   /** Closes at most one other connection, so that memory is freed as fast as it is taken. */
   onTraffic(connection: ClientConnection, bytes: number): void {
-    if (!connection.isSecure || bytes <= SMALL_BYTES_MAX || connection.destroy) return;
+    if (!connection.isSecure || connection.destroy) return;
+    const total = (this.#bytesOf.get(connection) ?? 0) + bytes;
+    this.#bytesOf.set(connection, total > SMALL_BYTES_MAX ? 0 : total);
+    if (total <= SMALL_BYTES_MAX) return;
     this.#enlarged.delete(connection);
     this.#enlarged.add(connection);
     if (this.#enlarged.size <= ENLARGED_KEPT || this.#server.headroom.memory.hasBufferRoom) return;
