@@ -8,6 +8,7 @@ import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection } from './client-connection.ts';
 import { ConnectionLimits, type TooMany } from './connection-limits.ts';
 import { ConnectionLog } from './connection-log.ts';
+import { VacatedSlots } from './vacated-slots.ts';
 
 /** A connection with no handshake is closed after this long (`nio.sessionlessCnxnTimeout`). */
 export const SESSIONLESS_TIMEOUT_MS = 10_000;
@@ -24,6 +25,7 @@ export class ClientConnections {
   readonly #byId = new Map<number, ClientConnection>();
   /** Connections that may not have sent anything yet, oldest first. */
   readonly #silent = new Set<ClientConnection>();
+  readonly #vacated = new VacatedSlots();
   readonly #plainLimits: ConnectionLimits;
   readonly #secureLimits: ConnectionLimits;
   #nextSweepMs = 0;
@@ -53,9 +55,10 @@ export class ClientConnections {
     this.#byId.set(connection.id, connection);
     this.log.onOpen(connection);
     const { remoteHost } = connection;
+    const isReturning = this.#vacated.take(connection);
     const affordable =
       this.count > MANY_CONNECTIONS
-        ? this.#server.headroom.memory.connectionsAllowed(LOOPBACK.test(remoteHost))
+        ? this.#server.headroom.memory.connectionsAllowed(LOOPBACK.test(remoteHost), isReturning)
         : Number.POSITIVE_INFINITY;
     const tooMany = this.#limitsOf(connection).onOpen(remoteHost, affordable);
     const surplus = tooMany === null ? null : (this.#findSilent(connection, tooMany) ?? connection);
@@ -71,6 +74,7 @@ export class ClientConnections {
     this.#silent.delete(connection);
     this.#byId.delete(connection.id);
     this.log.onClosed(connection);
+    this.#vacated.onClosed(connection, this.#server.nowMs());
     this.#limitsOf(connection).onClosed(connection.remoteHost);
   }
 
@@ -100,6 +104,7 @@ export class ClientConnections {
     const now = this.#server.nowMs();
     if (now < this.#nextSweepMs) return;
     this.#nextSweepMs = now + SWEEP_INTERVAL_MS;
+    this.#vacated.expire(now);
     for (const connection of this.#byId.values()) {
       if (connection.destroy || connection.closeAfterFlush) continue;
       const { session, address } = connection;

@@ -119,6 +119,7 @@ export class Clients implements ConnectionOwner {
     connection.isSecure = proven !== null;
     this.#authentication.onOpen(connection, proven);
     this.#connections.add(connection);
+    if (connection.isSecure) this.requests.admission.tlsBuffers.makeRoom();
     return connection;
   }
 

@@ -90,4 +90,13 @@ it('a process near its memory limit accepts few of very many connections', () =>
   assert.equal(acceptedOf(10, '10.0.0.2', 93), 4);
   assert.equal(acceptedOf(10, '10.0.0.3', 96), 0);
   assert.equal(acceptedOf(10, '127.0.0.1', 96), 4);
+  // Clients that lose their connections may return, also after a failed attempt.
+  acceptedOf(0, '', 50);
+  const leaving = Array.from({ length: 6 }, () => fixture.connect('10.0.0.4'));
+  for (const client of leaving) assert.ok(client.handshake());
+  for (const client of leaving) client.hangUp();
+  fixture.run();
+  assert.equal(acceptedOf(10, '10.0.0.4', 97), 0);
+  assert.equal(acceptedOf(10, '10.0.0.3', 96), 0);
+  assert.equal(acceptedOf(10, '10.0.0.4', 96), 6);
 });

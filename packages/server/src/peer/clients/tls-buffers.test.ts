@@ -35,5 +35,8 @@ it('closes the TLS connections with the oldest large requests, only if memory is
   connection.isSecure = true;
   fixture.clients.requests.admission.putOff(connection);
   fixture.clients.requests.admission.tlsBuffers.tick();
+  assert.equal(clients[7]?.connection.destroy, false, 'a light client was counted');
+  connection.reader.push(frame, 0, 500);
+  fixture.clients.requests.admission.tlsBuffers.tick();
   assert.deepEqual(closedAfter(470, []), [3, 4, 5, 6, 7]);
 });

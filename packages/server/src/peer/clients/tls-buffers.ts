@@ -30,13 +30,14 @@ export class TlsBuffers {
       const sharedBytes = output.shared?.[0]?.bytes.length ?? 0;
       const connection = output as ClientConnection;
       // A throttled socket reads ahead, and the server does not see how much.
-      const unseenBytes = connection.throttled ? SMALL_BYTES_MAX + 1 : 0;
+      const { throttled, reader, queuedBytes } = connection;
+      const isBusy = reader.bytesHeld > 0 || queuedBytes > SMALL_BYTES_MAX / 4;
+      const unseenBytes = throttled && isBusy ? SMALL_BYTES_MAX + 1 : 0;
       this.onTraffic(connection, output.bytes.position + sharedBytes + unseenBytes);
     }
     if (this.#bytesOf.size > 0) this.#bytesOf.clear();
   }
 
-  /** Closes at most one other connection, so that memory is freed as fast as it is taken. */
   onTraffic(connection: ClientConnection, bytes: number): void {
     if (!connection.isSecure || connection.destroy) return;
     const total = (this.#bytesOf.get(connection) ?? 0) + bytes;
@@ -44,8 +45,14 @@ export class TlsBuffers {
     if (total <= SMALL_BYTES_MAX) return;
     this.#enlarged.delete(connection);
     this.#enlarged.add(connection);
+    this.makeRoom();
+  }
+
+  /** Closes at most one connection, so that memory is freed as fast as it is taken. */
+  makeRoom(): void {
     if (this.#enlarged.size <= ENLARGED_KEPT || this.#server.headroom.memory.hasBufferRoom) return;
-    const [oldest = connection] = this.#enlarged;
+    const [oldest] = this.#enlarged;
+    if (oldest === undefined) return;
     this.#enlarged.delete(oldest);
     const why = 'its TLS buffers have grown, and memory is short (see zabra.memoryLimit)';
     this.#server.log('warn', 'Headroom', `Closing ${oldest.address}: ${why}`);

@@ -111,7 +111,8 @@ export class MemoryHeadroom extends ResourceHeadroom {
   }
 
   /** How many connections one address may have on a server that has very many in total. */
-  connectionsAllowed(isLocal: boolean): number {
+  connectionsAllowed(isLocal: boolean, isReturning: boolean): number {
+    if (isReturning && this.#isBelow(ALLOCATED_PART, 1 / 2)) return Number.POSITIVE_INFINITY;
     if (this.#isBelow(GROWN_PART)) return Number.POSITIVE_INFINITY;
     return isLocal || this.hasBufferRoom ? SCARCE_CONNECTIONS : 0;
   }
@@ -122,8 +123,8 @@ export class MemoryHeadroom extends ResourceHeadroom {
   }
 
   /** Whether the process would stay below this fraction of the limit during such a burst. */
-  #isBelow(part: number): boolean {
-    const burstBytes = Math.min(BURST_BYTES, this.limitBytes / 8);
+  #isBelow(part: number, burstPart = 1): boolean {
+    const burstBytes = burstPart * Math.min(BURST_BYTES, this.limitBytes / 8);
     return (this.#sample?.residentBytes ?? 0) + burstBytes <= this.limitBytes * part;
   }
 
