@@ -54,6 +54,7 @@ export class ClientConnections {
   add(connection: ClientConnection): void {
     this.#byId.set(connection.id, connection);
     this.log.onOpen(connection);
+    if (connection.isSecure) this.#server.headroom.memory.tlsConnectionCount++;
     const { remoteHost } = connection;
     const isReturning = this.#vacated.take(connection);
     const affordable =
@@ -74,6 +75,7 @@ export class ClientConnections {
     this.#silent.delete(connection);
     this.#byId.delete(connection.id);
     this.log.onClosed(connection);
+    if (connection.isSecure) this.#server.headroom.memory.tlsConnectionCount--;
     this.#vacated.onClosed(connection, this.#server.nowMs());
     this.#limitsOf(connection).onClosed(connection.remoteHost);
   }

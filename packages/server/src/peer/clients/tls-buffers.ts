@@ -2,7 +2,7 @@
  * Frees the buffers of TLS connections when the process nears its memory limit (ADR 33). After a
  * large message, Node keeps up to 130 KiB of extra buffers for a TLS socket until it closes. The
  * server therefore closes the connections whose last large message is oldest. Their clients
- * reconnect with small buffers, and keep their sessions.
+ * reconnect with small buffers (see `vacated-slots.ts`).
  */
 
 import type { ServerContext } from '../context/server-context.ts';

@@ -343,6 +343,22 @@ describe('full memory', () => {
     assert.deepEqual(outcomes, ['true 2', 'true 1', 'true 1', 'false 0', 'true 0', 'false 0']);
   });
 
+  it('leaves room for the buffers of TLS connections, but not from the reserve', () => {
+    const stateOf = (tlsConnectionCount: number, dataMib: number, residentMib: number) => {
+      const headroom = Object.assign(new MemoryHeadroom(() => undefined), { tlsConnectionCount });
+      const residentBytes = residentMib * MIB;
+      headroom.measure(dataMib * MIB, 0);
+      headroom.onSample({ limitBytes: 512 * MIB, source: '', residentBytes, allocatedBytes: 0 });
+      headroom.measure(dataMib * MIB, 0);
+      assert.ok(headroom.hasHalfReserve);
+      return [headroom.level, headroom.connectionsAllowed(false, false)];
+    };
+    assert.deepEqual(stateOf(800, 310, 420), [Level.LOW, Infinity]);
+    assert.deepEqual(stateOf(2000, 230, 390), [Level.FULL, Infinity]);
+    assert.deepEqual(stateOf(2000, 310, 420), [Level.FULL, 0]);
+    assert.deepEqual(stateOf(5000, 10, 330), [Level.AMPLE, Infinity]);
+  });
+
   it('drops cached child lists when it refuses a large buffer', () => {
     const fixture = new HeadroomFixture();
     fixture.setLimit(GIB);

@@ -13,6 +13,9 @@ const MIB = 1 << 20;
 const BUFFER_BYTES_MIN = 4 * MIB;
 /** What a burst of requests or replies can allocate before the server reacts. */
 const BURST_BYTES = 32 * MIB;
+/** The size of an idle TLS connection, and what messages of up to 16 KiB add to it. */
+const TLS_IDLE_BYTES = 55 * 1024;
+const TLS_GROWTH_BYTES = 25 * 1024;
 /** Fractions of the memory limit. */
 const RESERVE_PART = 1 / 16;
 const PRESSED_PART = 0.92;
@@ -51,6 +54,7 @@ export class MemoryHeadroom extends ResourceHeadroom {
   capacityBytes = Number.POSITIVE_INFINITY;
   usedBytes = 0;
   watchBytes = 0;
+  tlsConnectionCount = 0;
   #sample: MemorySample | null = null;
   /** The sample that showed memory pressure; null once the pressure has ended. */
   #pressed: MemorySample | null = null;
@@ -112,20 +116,32 @@ export class MemoryHeadroom extends ResourceHeadroom {
 
   /** How many connections one address may have on a server that has very many in total. */
   connectionsAllowed(isLocal: boolean, isReturning: boolean): number {
-    if (isReturning && this.#isBelow(ALLOCATED_PART, 1 / 2)) return Number.POSITIVE_INFINITY;
-    if (this.#isBelow(GROWN_PART)) return Number.POSITIVE_INFINITY;
-    return isLocal || this.hasBufferRoom ? SCARCE_CONNECTIONS : 0;
+    const burstBytes = this.#burstBytes;
+    if (isReturning && this.#fits(burstBytes / 2, ALLOCATED_PART)) return Number.POSITIVE_INFINITY;
+    const growthBytes = Math.min(this.tlsConnectionCount * TLS_GROWTH_BYTES, this.limitBytes / 8);
+    if (this.#fits(burstBytes + growthBytes, GROWN_PART)) return Number.POSITIVE_INFINITY;
+    return isLocal || this.#fits(burstBytes + growthBytes, ALLOCATED_PART) ? SCARCE_CONNECTIONS : 0;
   }
 
   /** Whether the process has room for a burst of requests and replies on its connections. */
   get hasBufferRoom(): boolean {
-    return this.#isBelow(ALLOCATED_PART);
+    return this.#fits(this.#burstBytes, ALLOCATED_PART);
   }
 
-  /** Whether the process would stay below this fraction of the limit during such a burst. */
-  #isBelow(part: number, burstPart = 1): boolean {
-    const burstBytes = burstPart * Math.min(BURST_BYTES, this.limitBytes / 8);
-    return (this.#sample?.residentBytes ?? 0) + burstBytes <= this.limitBytes * part;
+  get #burstBytes(): number {
+    return Math.min(BURST_BYTES, this.limitBytes / 8);
+  }
+
+  /** Whether the process can grow by `bytes` and stay within this fraction of the limit. */
+  #fits(bytes: number, part: number): boolean {
+    return (this.#sample?.residentBytes ?? 0) + bytes <= this.limitBytes * part;
+  }
+
+  /** The part of the capacity that TLS connections need. A small tree can always grow. */
+  get #tlsBytes(): number {
+    const neededBytes = this.tlsConnectionCount * (TLS_IDLE_BYTES + TLS_GROWTH_BYTES);
+    const excessBytes = neededBytes - (this.limitBytes - this.capacityBytes) / 3;
+    return Math.min(Math.max(0, excessBytes), this.capacityBytes / 2);
   }
 
   /** The bytes to count as data so that an operation of this size fits, given half the reserve. */
@@ -135,8 +151,7 @@ export class MemoryHeadroom extends ResourceHeadroom {
 
   /** Whether the process can take one large buffer now. If memory is short, collects garbage. */
   allocate(bytes: number): boolean {
-    const fits = (part: number): boolean =>
-      (this.#sample?.residentBytes ?? 0) + this.#grantedBytes + bytes <= this.limitBytes * part;
+    const fits = (part: number): boolean => this.#fits(this.#grantedBytes + bytes, part);
     const reclaimed = fits(PRESSED_PART) ? null : this.#sample?.reclaim?.();
     if (reclaimed) this.onSample(reclaimed);
     if (!fits(ALLOCATED_PART)) return false;
@@ -172,7 +187,9 @@ export class MemoryHeadroom extends ResourceHeadroom {
     this.#aclRatio = aclBytes / (heapLimitBytes * ACL_HEAP_PART);
     // Scaled to the capacity, so that the same thresholds and the same reserve apply.
     const usedBytes = Math.max(this.usedBytes, this.#aclRatio * capacity);
-    const free = Math.min(capacity - usedBytes, this.#growableBytes(this.#sample));
+    // Connections can stop growth, but must not use up the reserve.
+    const besideTlsBytes = Math.max(0, capacity - this.#tlsBytes - this.usedBytes);
+    const free = Math.min(capacity - usedBytes, besideTlsBytes, this.#growableBytes(this.#sample));
     const thresholds = { lowBytes: capacity / 5, marginBytes: capacity / 64 };
     this.setHeadroom(this.isPressed ? Math.min(free, 0) : free, thresholds);
   }
@@ -194,7 +211,9 @@ export class MemoryHeadroom extends ResourceHeadroom {
     const { limitBytes, source, residentBytes } = this.#sample as MemorySample;
     const data = `data uses ${mibText(this.usedBytes - this.watchBytes)}`;
     const watches = `watches use ${mibText(this.watchBytes)}`;
-    const used = `${data} and ${watches}, out of ${mibText(this.capacityBytes)} available`;
+    const available = `${mibText(this.capacityBytes - this.#tlsBytes)} available`;
+    const tls = this.#tlsBytes > 0 ? ` with ${this.tlsConnectionCount} TLS connections` : '';
+    const used = `${data} and ${watches}, out of ${available}${tls}`;
     const resident = mibText(residentBytes);
     const limit = `The process uses ${resident} of its ${mibText(limitBytes)} limit (${source})`;
     return `${used}. ${limit}. Delete znodes, stop clients with many watches, or raise the limit`;
