@@ -392,7 +392,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: console
-        image: "localhost/zabra:0.3.0"
+        image: "localhost/zabra:0.4.0"
         imagePullPolicy: IfNotPresent
         securityContext:
           allowPrivilegeEscalation: false
@@ -511,7 +511,7 @@ spec:
                   app.kubernetes.io/component: zookeeper
       containers:
       - name: zookeeper
-        image: "localhost/zabra:0.3.0"
+        image: "localhost/zabra:0.4.0"
         imagePullPolicy: IfNotPresent
         securityContext:
           allowPrivilegeEscalation: false
@@ -692,7 +692,7 @@ spec:
               type: RuntimeDefault
           containers:
           - name: backup
-            image: "localhost/zabra:0.3.0"
+            image: "localhost/zabra:0.4.0"
             imagePullPolicy: IfNotPresent
             securityContext:
               allowPrivilegeEscalation: false
@@ -1032,7 +1032,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: scale
-        image: "localhost/zabra:0.3.0"
+        image: "localhost/zabra:0.4.0"
         imagePullPolicy: IfNotPresent
         securityContext:
           allowPrivilegeEscalation: false
@@ -1165,7 +1165,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: scale
-        image: "localhost/zabra:0.3.0"
+        image: "localhost/zabra:0.4.0"
         imagePullPolicy: IfNotPresent
         securityContext:
           allowPrivilegeEscalation: false
@@ -1296,7 +1296,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: test
-        image: "localhost/zabra:0.3.0"
+        image: "localhost/zabra:0.4.0"
         imagePullPolicy: IfNotPresent
         securityContext:
           allowPrivilegeEscalation: false

@@ -200,7 +200,7 @@ spec:
                   app.kubernetes.io/component: zookeeper
       containers:
       - name: zookeeper
-        image: "localhost/zabra:0.3.0"
+        image: "localhost/zabra:0.4.0"
         imagePullPolicy: IfNotPresent
         securityContext:
           allowPrivilegeEscalation: false
@@ -331,7 +331,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: scale
-        image: "localhost/zabra:0.3.0"
+        image: "localhost/zabra:0.4.0"
         imagePullPolicy: IfNotPresent
         securityContext:
           allowPrivilegeEscalation: false
@@ -426,7 +426,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: scale
-        image: "localhost/zabra:0.3.0"
+        image: "localhost/zabra:0.4.0"
         imagePullPolicy: IfNotPresent
         securityContext:
           allowPrivilegeEscalation: false
@@ -519,7 +519,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: test
-        image: "localhost/zabra:0.3.0"
+        image: "localhost/zabra:0.4.0"
         imagePullPolicy: IfNotPresent
         securityContext:
           allowPrivilegeEscalation: false

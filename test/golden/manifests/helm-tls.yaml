@@ -216,7 +216,7 @@ spec:
                   app.kubernetes.io/component: zookeeper
       containers:
       - name: zookeeper
-        image: "localhost/zabra:0.3.0"
+        image: "localhost/zabra:0.4.0"
         imagePullPolicy: IfNotPresent
         securityContext:
           allowPrivilegeEscalation: false
@@ -388,7 +388,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: scale
-        image: "localhost/zabra:0.3.0"
+        image: "localhost/zabra:0.4.0"
         imagePullPolicy: IfNotPresent
         securityContext:
           allowPrivilegeEscalation: false
@@ -493,7 +493,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: scale
-        image: "localhost/zabra:0.3.0"
+        image: "localhost/zabra:0.4.0"
         imagePullPolicy: IfNotPresent
         securityContext:
           allowPrivilegeEscalation: false
@@ -596,7 +596,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: test
-        image: "localhost/zabra:0.3.0"
+        image: "localhost/zabra:0.4.0"
         imagePullPolicy: IfNotPresent
         securityContext:
           allowPrivilegeEscalation: false
