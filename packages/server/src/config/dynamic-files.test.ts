@@ -14,6 +14,7 @@ import {
   dynamicPath,
   dynamicText,
   nextPath,
+  proposedText,
   staticText,
 } from './dynamic-files.ts';
 import { parseProperties } from './properties-file.ts';
@@ -139,10 +140,23 @@ describe('a start with reconfigEnabled', () => {
     assert.equal(load(given).peer.ensemble?.version, 5);
   });
 
-  it('loads the configuration that was proposed before the restart', () => {
+  it('G5: loads a proposal as binding, unless Zabra stored it as tentative', () => {
+    const rows = [
+      [dynamicText(CONFIG, true), true],
+      [proposedText({ ...CONFIG, isBinding: true }), true],
+      [proposedText(CONFIG), false],
+    ] as const;
+    for (const [text, isBinding] of rows) {
+      const { peer } = load({ lines, myid: '1', files: { [next]: text } });
+      assert.deepEqual(peer.proposedEnsemble, { ...CONFIG, isBinding });
+    }
+  });
+
+  it('G5: names a proposal that it ignores because reconfiguration is disabled', () => {
     const files = { [next]: dynamicText(CONFIG, true) };
-    assert.deepEqual(load({ lines, myid: '1', files }).peer.proposedEnsemble, CONFIG);
-    assert.equal(load({ lines: ENSEMBLE, myid: '1', files }).peer.proposedEnsemble, null);
+    const { peer, notes } = load({ lines: ENSEMBLE, myid: '1', files });
+    assert.equal(peer.proposedEnsemble, null);
+    assert.ok(notes.some(({ level, message }) => level === 'warn' && message.includes(next)));
   });
 
   it('succeeds for a member that only the proposed configuration lists', () => {

@@ -15,12 +15,15 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { zxidToHex } from '@zabra/protocol';
-import type { EnsembleConfig } from '../zab/ensemble-config.ts';
+import type { EnsembleConfig, ProposedConfig } from '../zab/ensemble-config.ts';
 import { formatEnsembleText, parseEnsembleText } from '../zab/ensemble-text.ts';
 import { attempt } from './attempt.ts';
 import { ConfigError, EXIT_INVALID_CONFIG } from './config-error.ts';
 import { isDynamicKey, isKnownKey } from './config-values.ts';
 import { propertyLine, readPropertiesText, withoutKeys } from './properties-file.ts';
+
+/** A comment, which Apache's server ignores. A proposed configuration without it is binding. */
+const TENTATIVE = '# Zabra discards this proposal unless the transaction log contains it';
 
 export function dynamicPath(configFile: string, version: number): string {
   return `${configFile}.dynamic.${zxidToHex(version)}`;
@@ -38,6 +41,12 @@ export function backupPath(configFile: string): string {
 export function dynamicText(config: EnsembleConfig, withVersion: boolean): string {
   const lines = formatEnsembleText(config).split('\n').sort();
   return lines.filter((line) => withVersion || !line.startsWith('version=')).join('\n');
+}
+
+/** The contents of zoo.cfg.dynamic.next. */
+export function proposedText(config: ProposedConfig): string {
+  const text = dynamicText(config, true);
+  return config.isBinding === true ? text : `${TENTATIVE}\n${text}`;
 }
 
 /**
@@ -64,11 +73,12 @@ export function staticText(
 }
 
 /** The configuration that was proposed when the server was last up; null when there is none. */
-export function readProposed(configFile: string): EnsembleConfig | null {
+export function readProposed(configFile: string): ProposedConfig | null {
   const file = nextPath(configFile);
   if (!fs.existsSync(file)) return null;
-  const { config, error } = parseEnsembleText(readPropertiesText(file));
-  if (config !== null) return config;
+  const text = readPropertiesText(file);
+  const { config, error } = parseEnsembleText(text);
+  if (config !== null) return { ...config, isBinding: !text.startsWith(TENTATIVE) };
   throw new ConfigError(
     `Cannot read "${file}", a proposed configuration: ${error}. Remove the file only if no ` +
       'reconfiguration was in progress',

@@ -4,6 +4,7 @@
  * ConfigError.
  */
 
+import fs from 'node:fs';
 import type { LogEvent } from '../peer/api/ready.ts';
 import { checkQuorumSasl } from './authentication-settings.ts';
 import {
@@ -15,7 +16,7 @@ import {
 import { ConfigError, refusal } from './config-error.ts';
 import { ConfigValues } from './config-values.ts';
 import { aboutFile, readConfiguration } from './configuration.ts';
-import { checkWritable, readProposed } from './dynamic-files.ts';
+import { checkWritable, nextPath, readProposed } from './dynamic-files.ts';
 import { clientAddress, portAddress, readEnsembleSection } from './ensemble-section.ts';
 import type { FlagVariables } from './jvm-flags.ts';
 import { missingMyid, myidPath, readMyid } from './myid-file.ts';
@@ -74,6 +75,15 @@ function checkEachKey(values: ConfigValues): void {
   checkQuorumSasl(values);
 }
 
+function warnOfIgnoredProposal(values: ConfigValues): void {
+  const file = values.configFile === null ? null : nextPath(values.configFile);
+  if (file === null || !fs.existsSync(file)) return;
+  values.warn(
+    `Ignoring the proposed configuration in "${file}": only a member of an ensemble with ` +
+      'reconfigEnabled=true completes a reconfiguration',
+  );
+}
+
 /** Validates combinations of keys, in ZooKeeper's order. */
 function checkTogether(values: ConfigValues, purpose: Purpose): Identity {
   const dataDir = values.get('dataDir');
@@ -86,6 +96,7 @@ function checkTogether(values: ConfigValues, purpose: Purpose): Identity {
   const ensemble = isDistributed ? members : null;
   const configFile = ensemble !== null && values.get('reconfigEnabled') ? values.configFile : null;
   const proposed = configFile === null ? null : readProposed(configFile);
+  if (configFile === null) warnOfIgnoredProposal(values);
   const lines = [...(members?.members ?? []), ...(proposed?.members ?? [])];
   const own = lines.find(({ sid }) => sid === myid) ?? null;
   if (ensemble === null && members !== null && myid !== null && own === null) {

@@ -41,6 +41,15 @@ export interface EnsembleConfig {
   readonly version: number;
 }
 
+/** A configuration that waits for its commit. */
+export interface ProposedConfig extends EnsembleConfig {
+  /**
+   * This server may have acknowledged the configuration without logging its transaction, so only a
+   * leader can withdraw it (ADR 23).
+   */
+  readonly isBinding?: boolean;
+}
+
 export function memberOf(config: EnsembleConfig, sid: number): Member | null {
   return config.members.find((member) => member.sid === sid) ?? null;
 }

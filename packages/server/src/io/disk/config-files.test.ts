@@ -50,7 +50,7 @@ function names(): string[] {
 
 describe('ConfigFiles', () => {
   it('keeps a proposed configuration until it is committed', async () => {
-    const config = versionOf('100000002');
+    const config = { ...versionOf('100000002'), isBinding: true };
     assert.deepEqual(await store({ kind: 'proposed', config, isSettled: false }), [null]);
     const next = path.join(root, 'zoo.cfg.dynamic.next');
     assert.equal(fs.readFileSync(next, 'latin1'), [...LINES, 'version=100000002'].join('\n'));

@@ -12,6 +12,7 @@ import {
   dynamicPath,
   dynamicText,
   nextPath,
+  proposedText,
   staticText,
 } from '../../config/dynamic-files.ts';
 import { decodeProperties } from '../../config/properties-file.ts';
@@ -60,7 +61,7 @@ export class ConfigFiles {
   async #carryOut({ kind, config, isSettled }: StoreConfig): Promise<void> {
     const next = nextPath(this.#configFile);
     if (kind === 'proposed') {
-      await replaceFile(next, dynamicText(config, true), PUBLIC_MODE);
+      await replaceFile(next, proposedText(config), PUBLIC_MODE);
       return;
     }
     if (kind === 'committed') {

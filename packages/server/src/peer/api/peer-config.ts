@@ -5,7 +5,7 @@
  */
 
 import type { KeeperOptions } from '../../ops/keeper-nodes.ts';
-import type { ClientAddress, EnsembleConfig } from '../../zab/ensemble-config.ts';
+import type { ClientAddress, EnsembleConfig, ProposedConfig } from '../../zab/ensemble-config.ts';
 import type { AuthenticationConfig } from './authentication-config.ts';
 import type { QuorumAuthConfig } from './quorum-auth-config.ts';
 import type { ReaperConfig } from './reaper-config.ts';
@@ -17,7 +17,7 @@ export interface PeerConfig {
   /** Null for a standalone server: no election, epoch 0, no quorum ports. */
   readonly ensemble: EnsembleConfig | null;
   /** A configuration that was proposed and may have been acknowledged before this start. */
-  readonly proposedEnsemble: EnsembleConfig | null;
+  readonly proposedEnsemble: ProposedConfig | null;
   readonly clientAddress: ClientAddress;
   /** The TLS client port; null if there is none. */
   readonly secureClientAddress: ClientAddress | null;

@@ -16,7 +16,7 @@
 
 import type { JuteWriter } from '@zabra/protocol';
 import type { DiskRequest } from '../../log/disk.ts';
-import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
+import type { ProposedConfig } from '../../zab/ensemble-config.ts';
 
 /** Which of a server's ports a connection or listener belongs to. */
 export type LinkKind = 'election' | 'quorum' | 'observerMaster';
@@ -80,7 +80,7 @@ export interface StoreConfig {
   readonly token: number;
   /** `withdrawn`: it was proposed and will never be committed. */
   readonly kind: 'proposed' | 'committed' | 'withdrawn';
-  readonly config: EnsembleConfig;
+  readonly config: ProposedConfig;
   /** No proposed configuration remains after this request. */
   readonly isSettled: boolean;
 }

@@ -3,7 +3,7 @@
  * candidate may then be a newly added server, and members that never received the new configuration
  * would ignore that candidate.
  *
- * A member whose transaction log has the new configuration therefore attaches it to each vote,
+ * A member that may have acknowledged the new configuration therefore attaches it to each vote,
  * provided that quorums of both the old and the new voters are reachable. A receiver whose log is
  * behind adopts the configuration for this election only, and only while incoming votes carry it.
  * The receiver never forwards the adopted configuration, and discards it on becoming the leader.

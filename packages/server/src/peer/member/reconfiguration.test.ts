@@ -141,6 +141,22 @@ describe('a member that joins while a configuration is pending', () => {
     assert.equal(fixture.configs.at(-1)?.isSettled, true);
   });
 
+  it('G5: keeps a proposal of an earlier epoch that it acknowledged without a transaction', () => {
+    const ensemble = configOf(z(1, 0), ...LINES);
+    const fixture = new MemberFixture({ ...ON, ensemble });
+    const link = follow(fixture, 2);
+    link.say(DIFF, 0);
+    link.say(NEWLEADER, z(2, 0), utf8Encode(textOf(z(1, 3), THREE, FOUR)));
+    fixture.run();
+    assert.equal(link.heard().at(-1), 'ACK 200000000');
+    fixture.voter = AGREE;
+    fixture.hangUp(link);
+    fixture.pass(3000);
+    assert.equal(fixture.peer.status().role, 'looking', 'server 4 has not spoken');
+    const { kind, config } = fixture.configs.at(-1) ?? assert.fail();
+    assert.deepEqual([kind, config.isBinding], ['proposed', true]);
+  });
+
   it('removes a stored proposal that was already committed when the process exited', () => {
     const config = configOf(z(1, 3), ...LINES);
     const fixture = new MemberFixture({ ...ON, ensemble: config, proposedEnsemble: config });

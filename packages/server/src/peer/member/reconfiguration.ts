@@ -11,7 +11,7 @@
 
 import { utf8Encode } from '@zabra/protocol';
 import type { NodeStore } from '../../tree/node-store.ts';
-import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
+import type { EnsembleConfig, ProposedConfig } from '../../zab/ensemble-config.ts';
 import { formatEnsembleText, parseEnsembleText } from '../../zab/ensemble-text.ts';
 import type { StoreConfig } from '../api/ready.ts';
 import type { ServerContext } from '../context/server-context.ts';
@@ -43,15 +43,17 @@ export class Reconfiguration {
   readonly #storing = new Map<number, StoreConfig['kind']>();
   #held: (() => void)[] = [];
   #appointment: Appointment | null = null;
+  /** The version of the last proposal that was binding (see `ProposedConfig`); -1 for none. */
+  #bindingVersion = -1;
 
   constructor(server: ServerContext, membership: Membership) {
     this.membership = membership;
     this.#server = server;
-    // The previous process exited between storing a commit and removing the proposal.
     const { proposedEnsemble } = server.config;
-    if (proposedEnsemble !== null && membership.proposed === null) {
-      this.#store('withdrawn', proposedEnsemble);
-    }
+    if (proposedEnsemble === null) return;
+    // The previous process exited between storing a commit and removing the proposal.
+    if (membership.proposed === null) this.#store('withdrawn', proposedEnsemble);
+    else if (proposedEnsemble.isBinding === true) this.#bind(proposedEnsemble);
   }
 
   get isEnabled(): boolean {
@@ -67,12 +69,28 @@ export class Reconfiguration {
     return true;
   }
 
+  /** Called before this server acknowledges a proposal of an earlier epoch in NEWLEADER. */
+  bindProposed(): void {
+    const { committed, proposed } = this.membership;
+    // A server that is still joining is no voter of the configuration that it would fall back to.
+    if (proposed === null || committed.version === 0 || this.holdsProposed) return;
+    if (this.#bind(proposed)) this.#store('proposed', { ...proposed, isBinding: true });
+  }
+
+  /** False if the proposal changes only the version, and so no quorum depends on it. */
+  #bind(proposed: EnsembleConfig): boolean {
+    if (isSameMembership(this.membership.committed, proposed)) return false;
+    this.#bindingVersion = proposed.version;
+    return true;
+  }
+
   /** Drops the proposed configuration, which will never be committed. */
   withdraw(): void {
     const { proposed } = this.membership;
     if (proposed === null) return;
     this.#log('info', `Configuration ${hex(proposed.version)} was never committed`);
     this.membership.withdraw();
+    this.#bindingVersion = -1;
     this.#store('withdrawn', proposed);
     this.owner?.onMembersSeen();
   }
@@ -113,17 +131,23 @@ export class Reconfiguration {
   onLooking(): void {
     this.#appointment = null;
     this.goByHistory();
-  }
-
-  /** Whether the proposal is in the local log. Valid only while memory matches the disk. */
-  get holdsProposed(): boolean {
-    return shownVersion(this.#nodes) === this.membership.proposed?.version;
+    const { proposed } = this.membership;
+    if (proposed?.version !== this.#bindingVersion) return;
+    const what = `Configuration ${hex(proposed.version)} in the ".dynamic.next" file may be in use`;
+    const rule = 'so a new leader needs a quorum of it and of the committed one';
+    this.#log('warn', `${what}, ${rule}: ${lineOf(proposed)}`);
   }
 
   /**
-   * Call only while memory matches the disk. A configuration whose transaction is not in the local
-   * log was not acknowledged by this server and can be dropped.
+   * Whether this server may have acknowledged the proposal: it is binding or in the local log.
+   * Valid only while memory matches the disk.
    */
+  get holdsProposed(): boolean {
+    const version = this.membership.proposed?.version;
+    return version === this.#bindingVersion || version === shownVersion(this.#nodes);
+  }
+
+  /** Drops a proposal that was not acknowledged. Call only while memory matches the disk. */
   goByHistory(): void {
     // A damaged history may have held that transaction.
     if (this.#server.disk.damage !== null) return;
@@ -180,7 +204,7 @@ export class Reconfiguration {
     return null;
   }
 
-  #store(kind: StoreConfig['kind'], config: EnsembleConfig): void {
+  #store(kind: StoreConfig['kind'], config: ProposedConfig): void {
     const token = ++this.#lastToken;
     this.#storing.set(token, kind);
     const isSettled = this.membership.proposed === null;
@@ -202,7 +226,7 @@ export class Reconfiguration {
     return this.#server.state.database.tree.nodes;
   }
 
-  #log(level: 'info' | 'error', message: string): void {
+  #log(level: 'info' | 'warn' | 'error', message: string): void {
     this.#server.log(level, 'QuorumPeer', message);
   }
 }

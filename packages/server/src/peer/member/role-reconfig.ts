@@ -33,6 +33,8 @@ export class RoleReconfig implements ReconfigHost {
   readonly #reader = new JuteReader();
   /** The configuration from NEWLEADER, if it was newer than the committed one. */
   #newLeader: EnsembleConfig | null = null;
+  /** The epoch of NEWLEADER. */
+  #epoch = -1;
 
   /** `leaderSid` is our own when we lead. */
   constructor(server: ServerContext, reconfiguration: Reconfiguration, leaderSid: number) {
@@ -99,17 +101,21 @@ export class RoleReconfig implements ReconfigHost {
     if (config === null) return;
     const { committed, proposed } = this.#membership;
     this.#newLeader = config.version > committed.version ? config : null;
+    this.#epoch = epoch;
     if (proposed !== null && this.#isInHistory(proposed, epoch)) return;
     if (this.#newLeader === null) this.#reconfiguration.withdraw();
     else this.#reconfiguration.see(this.#newLeader);
+    // Our ACK of NEWLEADER may commit it, even if no history has its transaction.
+    if (epochOf(config.version) < epoch) this.#reconfiguration.bindProposed();
   }
 
   onUpToDate(lastCommittedZxid: number): string | null {
     const config = this.#newLeader;
     this.#newLeader = null;
     if (config === null) return null;
-    // An Apache leader sends a proposed configuration before committing it; the commit follows.
-    if (counterOf(config.version) !== 0 && config.version > lastCommittedZxid) return null;
+    // An Apache leader sends its own proposal before committing it; the commit follows.
+    const isOfThisTerm = epochOf(config.version) === this.#epoch && counterOf(config.version) !== 0;
+    if (isOfThisTerm && config.version > lastCommittedZxid) return null;
     const { committed: from, isObserver } = this.#membership;
     if (!this.#reconfiguration.commit(config)) return null;
     const isSameRole = isObserver === this.#membership.isObserver;

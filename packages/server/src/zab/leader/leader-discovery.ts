@@ -94,10 +94,10 @@ export class LeaderDiscovery {
   /**
    * Handles a learner's hello. A member's accepted epoch may raise the new epoch until it is fixed.
    */
-  onPromise(sid: number, acceptedEpoch: number, isMember: boolean, isObserver: boolean): void {
+  onPromise(sid: number, acceptedEpoch: number, isMember: boolean, abstains: boolean): void {
     if (this.#stage !== 'promises') return;
     if (isMember) this.#acceptedEpochMax = Math.max(this.#acceptedEpochMax, acceptedEpoch);
-    if (!isObserver) this.#promised.add(sid);
+    if (!abstains) this.#promised.add(sid);
     this.checkPromises();
   }
 
@@ -111,7 +111,7 @@ export class LeaderDiscovery {
   }
 
   /** Handles ACKEPOCH. Returns false if the learner's history is ahead of ours. */
-  onEpochAck(sid: number, currentEpoch: number, lastZxid: number, isObserver: boolean): boolean {
+  onEpochAck(sid: number, currentEpoch: number, lastZxid: number, abstains: boolean): boolean {
     // Epoch -1 means that the learner had already accepted this epoch, so its ACK does not count.
     // Histories are not compared in later stages.
     if (this.#stage !== 'epoch-acks' || currentEpoch < 0) return true;
@@ -121,7 +121,7 @@ export class LeaderDiscovery {
       return false;
     }
     if (currentEpoch === 0 && lastZxid <= 0) this.#empty.add(sid);
-    if (!isObserver) this.#acked.add(sid);
+    if (!abstains) this.#acked.add(sid);
     this.#checkAcks();
     return true;
   }

@@ -241,9 +241,9 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
   #welcome(handler: LearnerHandler): void {
     if (!this.#connections.isAlone(handler)) return;
     handler.state = 'epoch';
-    const { sid, acceptedEpoch, isObserver } = handler;
+    const { sid, acceptedEpoch } = handler;
     const isMember = this.#hello.isMember(sid);
-    this.#discovery.onPromise(sid, acceptedEpoch, isMember, isObserver);
+    this.#discovery.onPromise(sid, acceptedEpoch, isMember, this.#abstains(handler));
     const isOutgrown = isMember && this.established && acceptedEpoch > this.epoch;
     const claimed = isOutgrown ? this.#host.claimedEpochOf(sid) : EPOCH_UNKNOWN;
     if (claimed > this.epoch) {
@@ -276,7 +276,7 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
     }
     handler.lastZxid = zxid;
     handler.state = 'synced-wait';
-    if (!this.#discovery.onEpochAck(handler.sid, currentEpoch, zxid, handler.isObserver)) {
+    if (!this.#discovery.onEpochAck(handler.sid, currentEpoch, zxid, this.#abstains(handler))) {
       this.drop(handler, 'its history is ahead of ours');
       if (this.#discovery.isHopeless) this.leave('too many members are ahead of this server');
       return;
@@ -323,8 +323,16 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
       this.#broadcast?.onAckNewLeader(handler);
       return;
     }
-    if (!handler.isObserver) this.#ackedNewLeader.add(handler.sid);
+    if (!this.#abstains(handler)) this.#ackedNewLeader.add(handler.sid);
     this.#checkNewLeaderAcks();
+  }
+
+  /**
+   * A voter that connects as an observer counts in no quorum. A real observer counts for a proposed
+   * configuration that promotes it, because it stores the epoch and the history as a follower does.
+   */
+  #abstains({ sid, isObserver }: LearnerHandler): boolean {
+    return isObserver && this.#host.verifiers[0]?.isVoter(sid) !== false;
   }
 
   #checkNewLeaderAcks(): void {
