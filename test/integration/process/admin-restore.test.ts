@@ -1,8 +1,11 @@
 /**
- * Checks that a snapshot taken over HTTP can be restored on another server and survives a restart.
+ * Checks that a snapshot taken over HTTP can be restored on a server or an ensemble, and survives a
+ * restart.
  */
 
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { dirname } from 'node:path';
 import { it } from 'node:test';
 import { connect } from '@zabra/client';
 import { TestEnsemble } from './ensemble.ts';
@@ -55,15 +58,55 @@ it('restore closes the sessions, and survives a restart', async () => {
   });
 });
 
-function urlOf({ adminPorts }: TestEnsemble, command: string): string {
-  return `http://127.0.0.1:${adminPorts[0]}/commands/${command}`;
+it('G4: an ensemble is restored once every member has the same snapshot', async () => {
+  const extra = ['admin.rateLimiterIntervalInMS=0'];
+  const kinds = ['zabra', 'zabra', 'zabra'] as const;
+  await TestEnsemble.run({ kinds, withAdmin: true, extra }, async (ensemble) => {
+    const save = async (path: string): Promise<ArrayBuffer> => {
+      await write({ connectString: ensemble.connectString.split(',')[0] ?? '' }, path, 'x');
+      return await (await fetch(urlOf(ensemble, 'snapshot'), { headers: SOMEBODY })).arrayBuffer();
+    };
+    const send = async (index: number, body: ArrayBuffer): Promise<unknown[]> => {
+      const answer = await restore(ensemble, body, index);
+      const json = (await answer.json()) as Record<string, unknown>;
+      return [answer.status, json['zabra_restore'], json['zabra_waiting_for']];
+    };
+    await ensemble.start();
+    const [early, late] = [await save('/early'), await save('/late')];
+    assert.deepEqual(await send(0, early), [200, 'waiting', [2, 3]]);
+    assert.deepEqual(await send(1, late), [409, 'conflict', [1, 3]]);
+    assert.deepEqual(await send(1, early), [200, 'waiting', [3]]);
+    assert.deepEqual(await childrenOf(ensemble), ['early', 'late', 'zookeeper']);
+    // Apache's procedure moves the files of the running servers away.
+    for (const { configFile } of ensemble.servers) {
+      const dataDir = `${dirname(configFile)}/data`;
+      const files = `${dataDir}/version-2`;
+      for (const name of fs.readdirSync(files))
+        fs.renameSync(`${files}/${name}`, `${dataDir}/old.${name}`);
+    }
+    assert.deepEqual(await send(2, early), [200, 'restored', []]);
+    await write(ensemble, '/next', 'y');
+    assert.deepEqual(await childrenOf(ensemble), ['early', 'next', 'zookeeper']);
+  });
+});
+
+function urlOf({ adminPorts }: TestEnsemble, command: string, index = 0): string {
+  return `http://127.0.0.1:${adminPorts[index]}/commands/${command}`;
 }
 
-async function restore(ensemble: TestEnsemble, body: ArrayBuffer): Promise<Response> {
-  return await fetch(urlOf(ensemble, 'restore'), { method: 'POST', headers: SOMEBODY, body });
+async function restore(ensemble: TestEnsemble, body: ArrayBuffer, index = 0): Promise<Response> {
+  return await fetch(urlOf(ensemble, 'restore', index), {
+    method: 'POST',
+    headers: SOMEBODY,
+    body,
+  });
 }
 
-async function write({ connectString }: TestEnsemble, path: string, data: string): Promise<void> {
+async function write(
+  { connectString }: Pick<TestEnsemble, 'connectString'>,
+  path: string,
+  data: string,
+): Promise<void> {
   const client = await connect(connectString, { sessionTimeoutMs: 20_000 });
   await client.create(path, data);
   await client.close();

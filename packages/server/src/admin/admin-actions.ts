@@ -5,6 +5,7 @@
  */
 
 import { isUtf8 } from 'node:buffer';
+import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import type http from 'node:http';
 import type net from 'node:net';
@@ -20,6 +21,7 @@ import { SnapshotSource } from '../log/snapshot-source.ts';
 import type { StateLoad } from '../ops/whole-state.ts';
 import { X509_SCHEME } from '../ops/x509-provider.ts';
 import type { AdminAdapter } from '../peer/admin-adapter.ts';
+import type { RestoreResult, RestoreUpload } from '../peer/api/restore.ts';
 import type { Json } from '../peer/view/json-text.ts';
 import { AdminIdentity } from './admin-identity.ts';
 import { allowUpload } from './bounded-server.ts';
@@ -46,6 +48,7 @@ const RESTORED_FILE = 'zabra.restored';
 const SLICE_BYTES = 512 * 1024;
 /** The body contains only a number. */
 const BODY_BYTES_MAX = 4096;
+const RESTORE_STATUS = { restored: 200, waiting: 200, skipped: 200, conflict: 409, failed: 500 };
 const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests';
 
 export class AdminActions {
@@ -54,6 +57,7 @@ export class AdminActions {
   readonly #identity: AdminIdentity;
   #nextSnapshotMs = Number.NEGATIVE_INFINITY;
   #nextRestoreMs = Number.NEGATIVE_INFINITY;
+  #isRestoring = false;
 
   constructor(adapter: AdminAdapter, options: ActionOptions) {
     this.#adapter = adapter;
@@ -144,30 +148,30 @@ export class AdminActions {
     if (!takesRestores) return { status: 503, json };
     const nowMs = performance.now();
     const { stats } = this.#adapter;
-    if (nowMs < this.#nextRestoreMs) {
+    if (nowMs < this.#nextRestoreMs || this.#isRestoring) {
       stats.restoreLimitedCount++;
       return { status: 429, json };
     }
     this.#nextRestoreMs = nowMs + restoreIntervalMs;
     const load = this.#adapter.beginRestore();
-    if (load === null) {
-      const error = 'Cannot restore one member of an ensemble: restore all members offline';
-      return { status: 500, json: { command: 'restore', error } };
-    }
-    const file = path.join(directory, RESTORED_FILE);
+    this.#isRestoring = true;
     try {
-      allowUpload(request);
-      await pipeline(request, fs.createWriteStream(file));
-      const zxid = await readInto(load, directory);
-      await new Promise<void>((resolve) => this.#adapter.restore(load, zxid, resolve));
-      stats.restoreMs.add(Math.round(performance.now() - nowMs));
-      return { status: 200, json: { last_zxid: zxid, ...json } };
+      const upload = await receive(request, load, directory);
+      const { state, waitingFor, error } = await new Promise<RestoreResult>((resolve) => {
+        this.#adapter.restore(upload, resolve);
+      });
+      if (state === 'restored') stats.restoreMs.add(Math.round(performance.now() - nowMs));
+      if (error !== null) stats.restoreErrorCount++;
+      const zxid = error === null ? { last_zxid: upload.zxid } : {};
+      const own = { zabra_restore: state, zabra_waiting_for: waitingFor };
+      const fields = { ...zxid, ...(this.#adapter.isMember ? own : {}), ...json, error };
+      return { status: RESTORE_STATUS[state], json: fields };
     } catch (error) {
       load.abandon();
       stats.restoreErrorCount++;
       return { status: 500, json: { command: 'restore', error: (error as Error).message } };
     } finally {
-      await fs.promises.rm(file, { force: true });
+      this.#isRestoring = false;
     }
   }
 
@@ -203,6 +207,29 @@ const ACTIONS = [
 ] as const;
 
 export const ACTION_NAMES: readonly string[] = ACTIONS.map(({ name }) => name);
+
+/** Stores the request's body in a temporary file, and reads that into `load`. */
+async function receive(
+  request: http.IncomingMessage,
+  load: StateLoad,
+  directory: string,
+): Promise<RestoreUpload> {
+  const file = path.join(directory, RESTORED_FILE);
+  const hash = createHash('sha256');
+  try {
+    allowUpload(request);
+    const output = fs.createWriteStream(file);
+    const stored = pipeline(request, output);
+    request.on('data', (chunk: Buffer) => hash.update(chunk));
+    await stored;
+    // The server limits the duration of the remaining steps, during which no data is sent.
+    request.socket.setTimeout(0);
+    const zxid = await readInto(load, directory);
+    return { load, zxid, sizeBytes: output.bytesWritten, fingerprint: hash.digest('hex') };
+  } finally {
+    await fs.promises.rm(file, { force: true });
+  }
+}
 
 /** Reads the snapshot into `load` and returns its zxid, yielding to other work between slices. */
 async function readInto(load: StateLoad, directory: string): Promise<number> {

@@ -95,7 +95,7 @@ export function exposureWarning(admin: AdminSettings): string | null {
   if (needsCertificate || LOOPBACK.test(canonicalHost(host))) return null;
   const powers = [
     ...(takesSnapshots ? ['download all data'] : []),
-    ...(takesRestores ? ['replace the data of a standalone server'] : []),
+    ...(takesRestores ? ['replace all data'] : []),
     'disconnect clients',
   ];
   return (

@@ -203,7 +203,7 @@ export class Watermark {
   rewrite(change: Partial<WatermarkFields>, onDone: () => void): void {
     this.#fields = { ...this.#fields, ...change };
     this.#fields.syncedZxid = this.#claim(this.#fields.syncedZxid);
-    if (this.#isInForce) this.#write(true, onDone);
+    if (this.#isInForce) this.#store(onDone);
     else onDone();
   }
 
@@ -232,7 +232,7 @@ export class Watermark {
       wholeSinceZxid: wasInForce ? Math.min(this.#fields.wholeSinceZxid, zxid) : zxid,
     };
     this.#isInForce = true;
-    if (wasInForce) this.#write(true, nothing);
+    if (wasInForce) this.#store(nothing);
     else this.#create(nothing);
   }
 
@@ -253,7 +253,7 @@ export class Watermark {
     const isNews = !isSame || currentEpoch !== this.#fields.currentEpoch;
     this.#fields.origin = origin;
     this.#fields.currentEpoch = currentEpoch;
-    if (isNews && this.#isInForce) this.#write(true, onDone);
+    if (isNews && this.#isInForce) this.#store(onDone);
     else onDone();
   }
 
@@ -275,19 +275,26 @@ export class Watermark {
   settle(onDone: () => void): void {
     const isCurrent = this.#unwrittenSyncs === 0 && this.#unsyncedWrites === 0;
     if (!this.#isInForce || isCurrent) onDone();
-    else this.#write(true, onDone);
+    else this.#store(onDone);
   }
 
   /** This must be on stable storage before `epoch` is written to the epoch file. */
   raiseEpoch(epoch: number, onDone: () => void): void {
     const isRaised = epoch > this.#fields.acceptedEpochMax;
     if (isRaised) this.#fields.acceptedEpochMax = epoch;
-    if (isRaised && this.#isInForce) this.#write(true, onDone);
+    if (isRaised && this.#isInForce) this.#store(onDone);
     else onDone();
   }
 
   #claim(zxid: number): number {
     return this.#claims ? zxid : ZXID_NONE;
+  }
+
+  /** The file may be gone: Apache's restore procedure moves a running server's files away. */
+  #store(onDone: () => void): void {
+    const hasExisted = this.#durableSequence > 0;
+    if (hasExisted && this.#port.reader.sizeBytes('log', WATERMARK_FILE) < 0) this.#create(onDone);
+    else this.#write(true, onDone);
   }
 
   #writeLazily(): void {

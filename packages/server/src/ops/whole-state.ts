@@ -56,6 +56,10 @@ export class StateLoad {
     return treeBytesOf(this.#tree);
   }
 
+  get hasClientWrites(): boolean {
+    return this.#tree.writtenSince(1) > 0;
+  }
+
   /** Why the input is invalid; null if no error has been found yet. */
   get error(): string | null {
     return this.#loader.error;

@@ -11,6 +11,7 @@
 import { type Id, Perms, utf8Encode } from '@zabra/protocol';
 import type { Database } from '../ops/database.ts';
 import type { StateLoad } from '../ops/whole-state.ts';
+import type { RestoreResult, RestoreUpload } from './api/restore.ts';
 import type { ServerContext } from './context/server-context.ts';
 import type { ServerStats } from './context/server-stats.ts';
 import type { SnapshotKeeper } from './snapshot-keeper.ts';
@@ -40,8 +41,7 @@ export function controlsRoot(database: Database, identities: readonly Id[]): boo
 
 /** Replaces the state by stopping the current role and starting a new one. */
 interface Restorer {
-  readonly isAlone: boolean;
-  restore(load: StateLoad, zxid: number, then: () => void): void;
+  restore(upload: RestoreUpload, then: (result: RestoreResult) => void): void;
 }
 
 export class AdminAdapter {
@@ -93,14 +93,18 @@ export class AdminAdapter {
     this.#snapshots.wish(whenOver);
   }
 
-  /** Starts building a restored state next to the current one; null on an ensemble member. */
-  beginRestore(): StateLoad | null {
-    return this.#restorer.isAlone ? this.#server.state.beginLoad() : null;
+  get isMember(): boolean {
+    return this.#server.config.ensemble !== null;
   }
 
-  /** Replaces the current state with `load`, and calls `then` once it is on stable storage. */
-  restore(load: StateLoad, zxid: number, then: () => void): void {
-    this.#restorer.restore(load, zxid, then);
+  /** Starts building a restored state next to the current one. */
+  beginRestore(): StateLoad {
+    return this.#server.state.beginLoad();
+  }
+
+  /** Takes one upload at a time. A restored state is on stable storage when `then` is called. */
+  restore(upload: RestoreUpload, then: (result: RestoreResult) => void): void {
+    this.#restorer.restore(upload, then);
   }
 
   /** Closes roughly this percentage of connections at random; their sessions remain valid. */

@@ -11,10 +11,10 @@
 import { formatHostPort, type Id } from '@zabra/protocol';
 import { EXIT_WRITE } from '../log/storage-types.ts';
 import { endSessions } from '../ops/end-sessions.ts';
-import type { StateLoad } from '../ops/whole-state.ts';
 import { AdminAdapter } from './admin-adapter.ts';
 import type { PeerStatus } from './api/peer-status.ts';
 import type { LinkKind, ListenKind, Output, Ready, SaslAnswer } from './api/ready.ts';
+import type { RestoreResult, RestoreUpload } from './api/restore.ts';
 import { Clients } from './clients/clients.ts';
 import { type PeerSeed, ServerContext } from './context/server-context.ts';
 import type { TlsStats } from './context/server-stats.ts';
@@ -278,13 +278,15 @@ export class Peer {
     return this.#view.guard.run('metrics', () => this.#view.metrics());
   }
 
-  /** From Restorer: true on a standalone server, whose history is not shared. */
-  get isAlone(): boolean {
-    return this.#solo !== null;
+  /** From Restorer. */
+  restore(upload: RestoreUpload, whenOver: (result: RestoreResult) => void): void {
+    const onRestored = (): void => whenOver({ state: 'restored', waitingFor: [], error: null });
+    if (this.#member === null) this.#restoreAlone(upload, onRestored);
+    else this.#member.restore.begin(upload, whenOver);
   }
 
   /** Restores at a zxid above any that clients saw. Ends all sessions and sets old files aside. */
-  restore(load: StateLoad, restoredZxid: number, whenOver: () => void): void {
+  #restoreAlone({ load, zxid: restoredZxid }: RestoreUpload, whenOver: () => void): void {
     const { state, disk, committedLog, config } = this.#server;
     this.#solo?.stop('a snapshot is being restored');
     this.#solo = null;

@@ -23,6 +23,7 @@
  * 6. Reports of low memory or disk space, in the packets HEADROOM and REFUSALS.
  * 7. Clients of a learner stay connected during an election (`move-record.ts`, `heartbeat.ts`).
  * 8. Cumulative ACKs and commits, which cover all proposals up to their zxid (ADR 42).
+ * 9. Restoring a snapshot on a running ensemble (`restore-offers.ts`).
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';
@@ -31,7 +32,7 @@ import type { JuteReader, JuteWriter } from '@zabra/protocol';
 const MAGIC = 0x5a414252;
 
 /** Incremented for each protocol extension between Zabra members. */
-export const ZABRA_VERSION = 8;
+export const ZABRA_VERSION = 9;
 
 /** The version that introduced each feature. */
 export const Since = {
@@ -46,6 +47,7 @@ export const Since = {
   HEADROOM: 6,
   MOVE_RECORDS: 7,
   RANGES: 8,
+  RESTORE: 9,
 } as const;
 
 const DECLARATION_BYTES = 8;

@@ -23,6 +23,11 @@
  * To commit in batches:
  * - COMMIT_RANGE: the leader commits all proposals up to the packet's zxid.
  *
+ * To restore a snapshot on a running ensemble (ADR 43):
+ * - RESTORE_OFFER [see `restore-offers.ts`]: a follower has received a snapshot from the operator.
+ *   The leader replies with RESTORE_TALLY, which lists the voters that have not.
+ * - RESTORE_BEGIN: the leader replaces its data during the next leadership transfer.
+ *
  * Only DIGEST and DIVERGED may be sent before UPTODATE. HAND_OVER, SESSION_MOVED, KEPT_SESSION and
  * REFUSALS are also exchanged between a follower and the observers that it serves.
  */
@@ -39,6 +44,9 @@ export const OwnPacket = {
   HEADROOM: 0x5a09,
   REFUSALS: 0x5a0a,
   COMMIT_RANGE: 0x5a0b,
+  RESTORE_OFFER: 0x5a0c,
+  RESTORE_TALLY: 0x5a0d,
+  RESTORE_BEGIN: 0x5a0e,
 } as const;
 
 export type OwnPacket = (typeof OwnPacket)[keyof typeof OwnPacket];
@@ -47,4 +55,8 @@ const TYPES: ReadonlySet<number> = new Set(Object.values(OwnPacket));
 
 export function isOwnPacket(type: number): boolean {
   return TYPES.has(type);
+}
+
+export function isRestorePacket(type: number): boolean {
+  return type >= OwnPacket.RESTORE_OFFER && type <= OwnPacket.RESTORE_BEGIN;
 }

@@ -71,6 +71,11 @@ export class LocalSessions {
     return true;
   }
 
+  /** Call only while no client is connected. */
+  closeAll(): void {
+    for (const [hi, lo] of this.#tracker.expiries()) this.#tracker.remove(hi, lo);
+  }
+
   /**
    * Called before a write is submitted. Upgrades a local session that creates an ephemeral. Returns
    * OK, or EPHEMERALONLOCALSESSION if the write will be refused.

@@ -12,6 +12,7 @@ import { hasSyncedQuorum } from '../../zab/leader/learner-liveness.ts';
 import type { ForwardedRequest } from '../../zab/packet.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import type { QuorumVerifier } from '../../zab/quorum-verifier.ts';
+import { RestoreOffers, type RestoreTally } from '../../zab/restore-offers.ts';
 import type {
   HistoryStream,
   LeaderHost,
@@ -41,6 +42,7 @@ export class Leading extends RoleHost implements LeaderHost {
   /** The last synced zxid, and when it last advanced. */
   #syncedZxid: number;
   #syncedAtMs: number;
+  readonly #restoreOffers = new RestoreOffers();
   readonly #headroom = new QuorumHeadroom(this.server.headroom, this);
   readonly #fullLeader = new FullLeader({
     disk: this.server.headroom.disk,
@@ -94,6 +96,15 @@ export class Leading extends RoleHost implements LeaderHost {
 
   onOutgrown(acceptedEpoch: number): void {
     this.outgrownByEpoch = Math.max(this.outgrownByEpoch, acceptedEpoch);
+  }
+
+  /** A voter, which may be this server, has received a snapshot to restore. */
+  onRestoreOffer(sid: number, fingerprint: string): RestoreTally {
+    return this.#restoreOffers.onOffer(sid, fingerprint, this.nowMs(), {
+      leaderSid: this.sid,
+      verifier: this.verifiers[0] as QuorumVerifier,
+      learners: [...this.leader.handlers.values()],
+    });
   }
 
   openSnapshot(learnerZxid: number): SnapshotStream {

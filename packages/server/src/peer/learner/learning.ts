@@ -267,6 +267,8 @@ export class Learning extends RoleHost implements LearnerHost {
     this.#intake = null;
     const isOldKept = this.#isLost(intake);
     if (isOldKept) this.#tellKept(intake.zxid);
+    // Their clients may rely on watches of the history that is being replaced.
+    if (this.#isHistoryStrange) this.parts.clients.locals.closeAll();
     const oldFiles = isOldKept ? 'kept' : this.stateCheck.oldFiles;
     const isExact = this.leaderVersion > 0;
     intake.install(isExact);

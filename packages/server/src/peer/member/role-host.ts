@@ -37,6 +37,11 @@ export abstract class RoleHost implements CommitSink {
   commits: CommitSink;
   /** Why the other members have found our state wrong; null if they have not. */
   divergence: string | null = null;
+  /**
+   * The next leadership transfer restores a snapshot. It ends all sessions, and may take longer
+   * than a role waits on behalf of kept clients.
+   */
+  isRestoring = false;
   readonly #onLeft: (reason: string) => void;
 
   constructor(
@@ -83,7 +88,7 @@ export abstract class RoleHost implements CommitSink {
     const { server, reconfiguration, clients } = this.parts;
     server.stats.handOverCount++;
     reconfiguration.appoint(successorSid, zxid);
-    clients.kept.keep(this.unanswered(), this.storage.currentEpoch);
+    if (!this.isRestoring) clients.kept.keep(this.unanswered(), this.storage.currentEpoch);
   }
 
   /**

@@ -13,6 +13,7 @@
 
 import { epochOf, ServerState, SID_NONE } from '@zabra/protocol';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
+import { isRestorePacket } from '../../zab/own-packets.ts';
 import type { Packet } from '../../zab/packet.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import type { Vote } from '../../zab/vote.ts';
@@ -36,6 +37,7 @@ import {
   type QuorumLink,
 } from '../member/peer-links.ts';
 import { RoleBackoff } from '../member/role-backoff.ts';
+import { EnsembleRestore } from './ensemble-restore.ts';
 import { announceLongTurn } from './long-turn.ts';
 
 /** How long clients are kept during a leadership transfer before an election is needed. */
@@ -51,6 +53,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   readonly campaign: Campaign;
   readonly gate: LinkAuthenticator;
   readonly ports: MemberPorts;
+  readonly restore: EnsembleRestore;
   readonly #server: ServerContext;
   readonly #parts: MemberContext;
   readonly #backoff = new RoleBackoff();
@@ -79,6 +82,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.ports = new MemberPorts(this.#parts, this.campaign.mesh);
     this.#parts.reconfiguration.owner = this.ports;
     this.gate = new LinkAuthenticator(server, this.links, this.campaign.mesh, this);
+    this.restore = new EnsembleRestore(this.#parts, this, () => this.#lookSoon());
     const { bulk } = server.state.database;
     bulk.onLongTurn = () => announceLongTurn(server, this);
     bulk.isTurnSlow = () => server.ready.isTurnSlow();
@@ -103,7 +107,8 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   }
 
   get phase(): string {
-    if (this.#settleToken !== 0 || this.#isTruncating) return 'settling';
+    if (this.#settleToken !== 0 || this.#isTruncating || this.restore.isInstalling)
+      return 'settling';
     if (this.#role === null) return 'election';
     return this.#role instanceof Leading ? this.#role.leader.phase : this.#role.learner.phase;
   }
@@ -176,7 +181,8 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   }
 
   onPacket(link: QuorumLink, packet: Packet): void {
-    if (this.#role instanceof Leading) this.#role.leader.onPacket(link, packet);
+    if (isRestorePacket(packet.type)) this.restore.onPacket(link, packet);
+    else if (this.#role instanceof Leading) this.#role.leader.onPacket(link, packet);
     else this.#role?.onPacket(link, packet);
   }
 
@@ -187,6 +193,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
 
   onStored(token: number): void {
     if (this.#parts.reconfiguration.hold(() => this.onStored(token))) return;
+    if (this.restore.onStored(token)) return;
     if (token === this.#settleToken) this.#onSettled();
     else if (this.#role instanceof Leading) this.#role.leader.onStored(token);
     else this.#role?.onStored(token);
@@ -233,6 +240,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.campaign.tick();
     const vote = this.campaign.takeDecision();
     if (vote !== null && !this.#stopping) this.#takeUp(vote);
+    this.restore.tick();
     this.#role?.tick();
     if (this.#role instanceof Leading) this.#makeWay(this.#role);
     if (this.#parts.clients.kept.keptMs() > HAND_OVER_MS_MAX) this.#giveUpHandOver();
@@ -290,6 +298,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   /** Stops the member for process exit. It casts no further votes. */
   stop(): void {
     this.#stopping = true;
+    this.restore.stop();
     if (this.#role !== null) this.#leave('this server is stopping');
     if (this.#parts.clients.kept.isInElection)
       this.#parts.clients.closeAll('this server is stopping');
@@ -305,6 +314,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
 
   /** Memory matches the disk, so the election can start, unless the leader is already known. */
   #lookSoon(): void {
+    if (this.restore.takeTurn()) return;
     const appointment = this.#parts.reconfiguration.takeAppointment();
     if (appointment !== null && !this.#stopping && this.#server.disk.damage === null) {
       this.#takeUp(this.campaign.appoint(appointment.leaderSid, appointment.zxid));

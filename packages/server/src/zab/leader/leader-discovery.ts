@@ -15,7 +15,7 @@ import { hasQuorumOfAll } from '../quorum-verifier.ts';
 import type { LeaderHost } from '../zab-host.ts';
 
 /** An accepted epoch this far above ours indicates a faulty or malicious learner. */
-const EPOCH_JUMP_MAX = 1 << 16;
+export const EPOCH_JUMP_MAX = 1 << 16;
 const MOST_VOLUMES_LOST =
   'most of the members that wrote this history restarted with empty volumes, so committed ' +
   'data could be lost. Restore their volumes. If that is impossible, stop all members ' +

@@ -88,7 +88,7 @@ describe('an observer that connects to a follower', () => {
     const fixture = new MasterFixture();
     const link = fixture.hello(1);
     assert.deepEqual(link.take(), [
-      'LEADERINFO 200000000 000100005a414252000000080000000000000000',
+      'LEADERINFO 200000000 000100005a414252000000090000000000000000',
     ]);
     fixture.ackEpoch(link, START + 1);
     assert.deepEqual(link.take(), [

@@ -73,6 +73,10 @@ export class LearnerHandOver {
     this.#link.sendRange(OwnPacket.KEPT_SESSION, ZXID_NONE, w.buffer, 0, w.position);
   }
 
+  offerRestore(offerNumber: number, offer: Uint8Array): void {
+    this.#link.send(OwnPacket.RESTORE_OFFER, offerNumber, offer);
+  }
+
   sayHeadroom(refusals: number, slackBytes: number): void {
     const w = new JuteWriter(INT_BYTES + LONG_BYTES);
     w.int(refusals);

@@ -1,0 +1,106 @@
+/**
+ * Decides when the voters agree to replace the ensemble's data with a snapshot (ADR 43). A voter
+ * that receives a snapshot from the operator offers its fingerprint to the leader, which answers
+ * with a tally. The offers last for one term of leadership.
+ *
+ *   RESTORE_OFFER = string fingerprint
+ *   RESTORE_TALLY = list waiting, list differing, list unsupported
+ *   list          = int count, count * int sid
+ *
+ * The zxid field of both packets holds a number that matches a tally to its offer.
+ */
+
+import { JuteReader, JuteWriter } from '@zabra/protocol';
+import { Since } from './declaration.ts';
+import { type Packet, readData } from './packet.ts';
+import type { QuorumVerifier } from './quorum-verifier.ts';
+
+/** An older offer is from an abandoned restore, and must not count toward a later one. */
+export const OFFER_MS_MAX = 3_600_000;
+const SID_BYTES = 4;
+
+/** Lists of sids. The restore may begin if all are empty. */
+export interface RestoreTally {
+  /** The voters that have not offered this snapshot. */
+  readonly waiting: readonly number[];
+  /** Those of `waiting` that have offered another one. */
+  readonly differing: readonly number[];
+  /** The learners whose version cannot take part in a restore. */
+  readonly unsupported: readonly number[];
+}
+
+interface ConnectedLearner {
+  readonly sid: number;
+  readonly isForwarded: boolean;
+  has(since: number): boolean;
+}
+
+export interface RestoreElectorate {
+  readonly leaderSid: number;
+  readonly verifier: QuorumVerifier;
+  readonly learners: readonly ConnectedLearner[];
+}
+
+/** A voter without weight cannot lead, so it could not carry out a restore. */
+export function decidesRestore(verifier: QuorumVerifier, sid: number): boolean {
+  return verifier.isVoter(sid) && verifier.weightOf(sid) > 0;
+}
+
+export class RestoreOffers {
+  readonly #bySid = new Map<number, { readonly fingerprint: string; readonly atMs: number }>();
+
+  /** Records the offer in place of the voter's last one. Agreement consumes all offers. */
+  onOffer(
+    from: number,
+    fingerprint: string,
+    nowMs: number,
+    { leaderSid, verifier, learners }: RestoreElectorate,
+  ): RestoreTally {
+    const unsupported = learners
+      .filter(({ isForwarded }) => isForwarded)
+      .filter((one) => !one.has(verifier.isVoter(one.sid) ? Since.RESTORE : Since.HAND_OVER))
+      .map(({ sid }) => sid);
+    if (unsupported.length > 0) return { waiting: [], differing: [], unsupported };
+    const offers = this.#bySid;
+    for (const [sid, { atMs }] of offers) if (nowMs - atMs > OFFER_MS_MAX) offers.delete(sid);
+    offers.set(from, { fingerprint, atMs: nowMs });
+    const agrees = (sid: number): boolean => offers.get(sid)?.fingerprint === fingerprint;
+    const isAwaited = (sid: number): boolean =>
+      sid === leaderSid || offers.has(sid) || learners.some((one) => one.sid === sid);
+    const others = verifier.voters.filter((sid) => decidesRestore(verifier, sid) && !agrees(sid));
+    const awaited = others.filter(isAwaited);
+    const waiting = awaited.length > 0 || verifier.isQuorum(agrees) ? awaited : others;
+    if (waiting.length === 0) offers.clear();
+    return { waiting, differing: waiting.filter((sid) => offers.has(sid)), unsupported };
+  }
+}
+
+export function encodeOffer(fingerprint: string): Uint8Array {
+  const w = new JuteWriter();
+  w.string(fingerprint);
+  return w.toBytes();
+}
+
+/** Null if the packet is malformed. */
+export function decodeOffer(packet: Packet): string | null {
+  const r = readData(new JuteReader(), packet);
+  const fingerprint = r.string();
+  return r.failed ? null : fingerprint;
+}
+
+export function encodeTally({ waiting, differing, unsupported }: RestoreTally): Uint8Array {
+  const w = new JuteWriter();
+  for (const sids of [waiting, differing, unsupported]) {
+    w.int(sids.length);
+    for (const sid of sids) w.int(sid);
+  }
+  return w.toBytes();
+}
+
+/** Null if the packet is malformed. */
+export function decodeTally(packet: Packet): RestoreTally | null {
+  const r = readData(new JuteReader(), packet);
+  const list = (): number[] => Array.from({ length: r.count(SID_BYTES) }, () => r.int());
+  const tally = { waiting: list(), differing: list(), unsupported: list() };
+  return r.failed ? null : tally;
+}
