@@ -16,18 +16,10 @@ import { replaceFiles } from '../../host/server-files.ts';
 import { timeText } from '../../host/time-text.ts';
 import { EPOCH_LEAP } from '../../log/epoch-files.ts';
 import { ACCEPTED_EPOCH_FILE } from '../../log/file-names.ts';
+import { RESTORE_RECORD_FILE, readRestoreRecord } from '../../offline/backup/restored-directory.ts';
 
-/** Stored next to the backup, and in dataDir so that it survives the removal of `version-2`. */
-const RECORD_FILE = 'zabra.restore-epoch';
 /** Other members that are restored to the same zxid within this time get the same epoch. */
 const ROUND_MS = 6 * 3_600_000;
-
-interface RestoreRecord {
-  readonly epoch: number;
-  readonly zxid: number;
-  readonly timeMs: number;
-  readonly members: readonly string[];
-}
 
 export interface EpochQuestion {
   readonly backup: string;
@@ -41,10 +33,11 @@ export interface EpochQuestion {
 /** Chooses and records the epoch. Throws if the requested epoch is too low. */
 export function claimEpoch(question: EpochQuestion, say: (line: string) => void): number {
   const { backup, dataDir, zxid, knownEpoch, askedEpoch } = question;
-  const [own, shared] = [path.join(dataDir, RECORD_FILE), path.join(homeOf(backup), RECORD_FILE)];
+  const own = path.join(dataDir, RESTORE_RECORD_FILE);
+  const shared = path.join(homeOf(backup), RESTORE_RECORD_FILE);
   const member = String(readMyid(dataDir) ?? `${os.hostname()}:${dataDir}`);
-  const last = readRecord(shared);
-  const seen = Math.max(knownEpoch, readRecord(own)?.epoch ?? 0);
+  const last = readRestoreRecord(shared);
+  const seen = Math.max(knownEpoch, readRestoreRecord(own)?.epoch ?? 0);
   const isRound =
     last !== null &&
     last.zxid === zxid &&
@@ -84,11 +77,6 @@ function homeOf(backup: string): string {
   const isOwn =
     fs.statSync(backup).isDirectory() && !/^zookeeper-\d{8}T/.test(path.basename(backup));
   return isOwn ? backup : path.dirname(backup);
-}
-
-function readRecord(file: string): RestoreRecord | null {
-  const found = orElse(null, () => JSON.parse(fs.readFileSync(file, 'utf8')) as RestoreRecord);
-  return Number.isInteger(found?.epoch) && Array.isArray(found?.members) ? found : null;
 }
 
 /** The epoch of a `version-2` that was renamed within the data directory. */

@@ -18,6 +18,7 @@ import { type Cut, firstAfter, type Moment } from '../cut.ts';
 import type { StoredState } from '../stored-history.ts';
 import { historyAt, isConfiguration, loadHistory } from '../stored-history.ts';
 import { withReader } from '../with-reader.ts';
+import { isRestored } from './restored-directory.ts';
 import { loadSaved } from './saved-snapshots.ts';
 import type { Wanted } from './snapshot-backup.ts';
 
@@ -45,15 +46,17 @@ export function directoriesOf(place: string): DataDirectories {
     refuseSeveral(place, directories);
     throw new Error(`Cannot read "${place}": it has no snapshot, and "${missing}" does not exist`);
   }
-  const { logNames, snapNames, segments } = withReader(directories, surveyDirectories);
+  const survey = withReader(directories, surveyDirectories);
+  const { logNames, snapNames, segments } = survey;
   const isServers =
     snapNames.includes(CURRENT_EPOCH_FILE) || path.basename(directories.snap) === 'version-2';
   const hasLog = segments.length > 0 || logNames.includes(WATERMARK_FILE);
-  const isElsewhere = snapNames.includes(LOG_MARK) || (isServers && !hasLog);
+  const isElsewhere =
+    snapNames.includes(LOG_MARK) || (isServers && !hasLog && !isRestored(directories, survey));
   if (isElsewhere && directories.snap === directories.log && !isConfiguration(place)) {
     throw new Error(
       `Cannot read "${place}": it has no transaction log. The server may use a separate ` +
-        "dataLogDir, or was just restored. Specify the server's zoo.cfg, or one snapshot file",
+        "dataLogDir. Specify the server's zoo.cfg, or one snapshot file",
     );
   }
   refuseSeveral(place, directories);
@@ -78,7 +81,13 @@ export async function loadDirectory(place: string, wanted: Wanted): Promise<Stor
   const newest = [survey.segments.at(-1), survey.snapshots[0]].map((one) =>
     epochOf(one?.zxid ?? 0),
   );
-  return { ...stored, epoch: Math.max(stored.epoch, accepted ?? 0, current ?? 0, ...newest) };
+  const epoch = Math.max(stored.epoch, accepted ?? 0, current ?? 0, ...newest);
+  if (isConfiguration(place) || !isRestored(directories, survey)) return { ...stored, epoch };
+  // Apache's standalone server leaves no trace in dataDir until it takes a snapshot.
+  const note =
+    `"${place}" holds a restored snapshot and no transaction log. If a server has since run ` +
+    'on it with a separate dataLogDir, specify its zoo.cfg instead';
+  return { ...stored, epoch, notes: [...stored.notes, note] };
 }
 
 async function loadWithLog(
