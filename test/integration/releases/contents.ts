@@ -1,6 +1,6 @@
 /** Lists all znodes of a server, one per line, to compare what two versions read. */
 
-import type { ZooKeeperClient } from '@zabra/client';
+import { connect, type ZooKeeperClient } from '@zabra/client';
 
 const READS_AT_ONCE = 200;
 
@@ -15,6 +15,12 @@ export async function readContents(client: ZooKeeperClient): Promise<string> {
     paths = [...paths.slice(READS_AT_ONCE), ...found.flatMap(({ children }) => children)];
   }
   return `${lines.sort().join('\n')}\n`;
+}
+
+/** The contents below a connect string, which may end in a chroot. */
+export async function contentsAt(address: string): Promise<string> {
+  await using zk = await connect(address);
+  return await readContents(zk);
 }
 
 async function readZnode(

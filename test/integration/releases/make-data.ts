@@ -1,9 +1,9 @@
 /**
  * Records the data directories of a release: a standalone server and a member of three, each killed
  * repeatedly under load, with a torn entry at the end of the log. The expected contents are what
- * that release reports after starting on a copy.
+ * that release reports after starting on a copy. It also records the release's backups.
  *
- * Usage: node test/dist/integration/releases/make-data.js zabra-0.2.0
+ * Usage: node test/dist/integration/releases/make-data.js zabra-0.3.0 [backups]
  */
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,6 +16,7 @@ import { isRelease, RELEASES, type Release } from '../process/releases.ts';
 import { ServerProcess } from '../process/server-process.ts';
 import { CONTENTS, KeptHome, type KeptName, keepHome } from './kept-home.ts';
 import { Load, SUPER_DIGEST } from './load.ts';
+import { makeBackups } from './make-backups.ts';
 import { tearLog } from './tear-log.ts';
 
 const KILLS = 3;
@@ -122,8 +123,11 @@ async function keep(
   }
 }
 
-const [, , asked = ''] = process.argv;
+const [, , asked = '', part] = process.argv;
 if (!isRelease(asked))
   throw new Error(`Unknown release "${asked}": expected ${RELEASES.join(' or ')}`);
-await makeAlone(asked);
-await makeMember(asked);
+if (part !== 'backups') {
+  await makeAlone(asked);
+  await makeMember(asked);
+}
+await makeBackups(asked);

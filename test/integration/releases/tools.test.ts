@@ -1,26 +1,26 @@
 /**
- * Tests that the current tools and recipes read the data stored by those of 0.2.0, and vice versa:
+ * Tests that the current tools and recipes read what those of a release stored, and vice versa:
  * backups, YAML exports, and the znodes of locks, queues, counters and registries.
  */
 
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { connect, type ZooKeeperClient } from '@zabra/client';
 import { freePorts } from '#server/host/free-ports.test-kit.js';
-import { programIn } from '../process/releases.ts';
-import { rootOf } from '../process/server-process.ts';
+import { RELEASES } from '../process/releases.ts';
 import { waitFor } from '../process/wait-for.ts';
-import { readContents } from './contents.ts';
+import { DEADLINE_MS, run } from './command.ts';
+import { contentsAt } from './contents.ts';
+import { oneIn } from './sample.ts';
 import { clientOf, Standalone, type Version } from './standalone.ts';
 
-const DIRECTIONS = [
-  ['zabra-0.2.0', 'zabra'],
-  ['zabra', 'zabra-0.2.0'],
-] as const;
-const DEADLINE_MS = 30_000;
+/** Release 0.1.0 had neither these tools nor recipes. */
+const DIRECTIONS = RELEASES.slice(1).flatMap((release): [Version, Version][] => [
+  [release, 'zabra'],
+  ['zabra', release],
+]);
 const DATA: readonly (string | Uint8Array | null)[] = [
   null,
   '',
@@ -32,7 +32,16 @@ const DATA: readonly (string | Uint8Array | null)[] = [
   Uint8Array.of(0, 255, 10),
 ];
 
-for (const [writer, reader] of DIRECTIONS) {
+/** What a release stored is always read. Only the rollbacks are sampled. */
+const CHOSEN = [
+  ...DIRECTIONS.filter(([, reader]) => reader === 'zabra'),
+  ...oneIn(
+    RELEASES.length - 1,
+    DIRECTIONS.filter(([writer]) => writer === 'zabra'),
+  ),
+];
+
+for (const [writer, reader] of CHOSEN) {
   describe(`written by ${writer}, read by ${reader}`, () => {
     let server: Standalone;
     let zk: ZooKeeperClient;
@@ -55,10 +64,10 @@ for (const [writer, reader] of DIRECTIONS) {
 
     it('a backup is verified and restored with every znode, ACL and stat', async () => {
       const backup = join(server.directory, 'backup');
-      run(writer, 'snapshot', 'save', server.address, backup);
-      run(reader, 'snapshot', 'verify', backup);
+      await run(writer, 'snapshot', 'save', server.address, backup);
+      await run(reader, 'snapshot', 'verify', backup);
       await using restored = await Standalone.prepare(reader);
-      run(reader, 'snapshot', 'restore', backup, join(restored.directory, 'data'));
+      await run(reader, 'snapshot', 'restore', backup, join(restored.directory, 'data'));
       await restored.start();
       assert.equal(
         await contentsAt(`${restored.address}/app`),
@@ -68,8 +77,8 @@ for (const [writer, reader] of DIRECTIONS) {
 
     it('a YAML export is imported with the same data and ACLs', async () => {
       const file = join(server.directory, 'app.yaml');
-      run(writer, 'tree', 'export', `${server.address}/app`, file);
-      run(reader, 'tree', 'import', file, `${server.address}/copy`);
+      await run(writer, 'tree', 'export', `${server.address}/app`, file);
+      await run(reader, 'tree', 'import', file, `${server.address}/copy`);
       const withoutStats = async (path: string) =>
         (await contentsAt(server.address + path)).replace(/,"stat":.*/g, '');
       assert.equal(await withoutStats('/copy'), await withoutStats('/app'));
@@ -140,18 +149,6 @@ for (const [writer, reader] of DIRECTIONS) {
 async function memberList(): Promise<readonly string[]> {
   const ports = (await freePorts(2)).join(':');
   return ['standaloneEnabled=false', 'initLimit=10', 'syncLimit=5', `server.1=127.0.0.1:${ports}`];
-}
-
-function run(version: Version, ...args: readonly string[]): void {
-  execFileSync(process.execPath, [programIn(rootOf(version)), ...args], {
-    stdio: 'pipe',
-    timeout: DEADLINE_MS,
-  });
-}
-
-async function contentsAt(address: string): Promise<string> {
-  await using zk = await connect(address);
-  return await readContents(zk);
 }
 
 async function watchesBelow(zk: ZooKeeperClient, path: string): Promise<boolean> {
