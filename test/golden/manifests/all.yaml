@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/all # sources 45996691ec136c8f
+# kustomize build deploy/kubernetes/production/overlays/all # sources b722fc982b76d832
 apiVersion: v1
 data:
   tls.cfg: |

@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set console.enabled=true --set console.url=https://zk.example.com --set console.existingSecret=zk-console --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources fd9a0867b2972d9f
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set console.enabled=true --set console.url=https://zk.example.com --set console.existingSecret=zk-console --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources bfd1c6e82d1ed05e
 ---
 # Source: zookeeper/templates/network-policy.yaml
 apiVersion: networking.k8s.io/v1
@@ -447,9 +447,9 @@ metadata:
     zabra/access: 935432ea/1
     zabra/chart: zookeeper
     zabra/layout: zabra
-    zabra/pod-checksum: 2176130f5f0d1bf1e3ea8cfc94a6b536dafa433fc011304ec3568f958aa8e23f
+    zabra/pod-checksum: 1a86c0dcf628f3fad4fc693920edac310ce7ce9bb74cbd856d61fb2beb8c5d4a
     zabra/replicas: "5"
-    zabra/values: 559bbdd8/1
+    zabra/values: e9929a09/1
 spec:
   serviceName: my-zookeeper-headless
   replicas: 5

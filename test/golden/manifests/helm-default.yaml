@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources fd9a0867b2972d9f
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources bfd1c6e82d1ed05e
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -139,9 +139,9 @@ metadata:
     zabra/access: 58d7adc8/1
     zabra/chart: zookeeper
     zabra/layout: zabra
-    zabra/pod-checksum: 324dd2e09e676a7323b6ff7afb41e1471e5bb1efe8116b8ec9f28a630bcbb10a
+    zabra/pod-checksum: 458d8b6061f6f85d42ca3c21452683aced9a83d61c6f5b0beb8dd9cc01cef7a0
     zabra/replicas: "3"
-    zabra/values: 3cb95998/1
+    zabra/values: 9c3150f7/1
 spec:
   serviceName: my-zookeeper-headless
   replicas: 3

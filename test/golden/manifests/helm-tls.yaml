@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources fd9a0867b2972d9f
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources bfd1c6e82d1ed05e
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -155,9 +155,9 @@ metadata:
     zabra/access: 841dd78a/1
     zabra/chart: zookeeper
     zabra/layout: zabra
-    zabra/pod-checksum: bb9c45b1891edc20e7d0f7b85c27b0deff273867c593d53feb3cd61f31a82feb
+    zabra/pod-checksum: 1e78a5bcfa2fe2ded6d0ddfc10e56f2ce45a9f7fb092e34f5d00cb42ae979a43
     zabra/replicas: "3"
-    zabra/values: ef44e92d/1
+    zabra/values: db02937f/1
 spec:
   serviceName: my-zookeeper-headless
   replicas: 3

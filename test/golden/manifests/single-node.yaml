@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/single-node # sources 45996691ec136c8f
+# kustomize build deploy/kubernetes/production/overlays/single-node # sources b722fc982b76d832
 apiVersion: v1
 data:
   zoo.cfg: |

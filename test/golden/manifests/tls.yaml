@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/tls # sources 45996691ec136c8f
+# kustomize build deploy/kubernetes/production/overlays/tls # sources b722fc982b76d832
 apiVersion: v1
 data:
   tls.cfg: |
