@@ -322,6 +322,9 @@ export const values: readonly unknown[] = [
   p.zxidHi satisfies (zxid: number) => number,
   p.zxidLo satisfies (zxid: number) => number,
   p.zxidToHex satisfies (zxid: number) => string,
+  p.crc32OfView satisfies (view: DataView, start: number, end: number, seed?: number) => number,
+  p.printable satisfies (text: string, lengthMax?: number) => string,
+  p.truncated satisfies (text: string, lengthMax: number) => string,
 ];
 
 export type Types = All<{
@@ -448,4 +451,5 @@ export type Types = All<{
   WatcherEvent: Same<p.WatcherEvent, { readonly type: number; readonly state: number; readonly path: string }>,
   WatcherType: Same<p.WatcherType, (typeof p.WatcherType)[keyof typeof p.WatcherType]>,
   WhoAmIResponse: Same<p.WhoAmIResponse, { readonly clientInfo: readonly p.ClientInfo[] }>,
+  'FrameReader, later members': Has<p.FrameReader, { readonly heldFrameBytes: number }>,
 }>;

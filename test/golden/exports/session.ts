@@ -99,4 +99,10 @@ export type Types = All<{
   WatchRegistry: Has<s.WatchRegistry, { readonly add: (kind: s.WatchKind, path: string, watcher: s.Watcher) => void; readonly take: (eventType: number, path: string) => readonly s.Watcher[]; readonly has: (watcherType: number, path: string, watcher: s.Watcher | null) => boolean; readonly hasOthers: (watcherType: number, path: string, watcher: s.Watcher) => boolean; readonly remove: (watcherType: number, path: string, watcher: s.Watcher | null) => Map<s.WatchKind, s.Watcher[]>; readonly batches: () => s.WatchLists[]; readonly clear: () => void }>,
   Watcher: Same<s.Watcher, { readonly onWatchEvent: (event: s.WatchEvent) => void }>,
   WhoAmIRequest: Has<s.WhoAmIRequest, s.Request<readonly p.ClientInfo[]> & { readonly writeBody: () => void; readonly readBody: (r: p.JuteReader) => readonly p.ClientInfo[] }>,
+  SaslStep: Same<s.SaslStep, { readonly connection: number; readonly host: string; readonly port: number; readonly challenge: Uint8Array }>,
+  SaslStepResult: Same<s.SaslStepResult, { readonly token: Uint8Array | null; readonly isComplete: boolean }>,
+  'SessionGrant, later members': Has<Pick<s.SessionGrant, 'renew'>, { readonly renew: () => void }>,
+  'SessionMachine, later members': Has<Pick<s.SessionMachine, 'livesUntilMs' | 'isLoggingIn' | 'onSaslStep' | 'onSaslFailure'>, { readonly livesUntilMs: number; readonly isLoggingIn: boolean; readonly onSaslStep: (connection: number, result: s.SaslStepResult) => void; readonly onSaslFailure: (connection: number, cause: string) => void }>,
+  'SessionOptions, later members': Same<Pick<s.SessionOptions, 'renews' | 'hasSaslMechanism'>, { readonly renews?: boolean; readonly hasSaslMechanism?: boolean }>,
+  'SessionReady, later members': Has<Pick<s.SessionReady, 'saslStep'>, { saslStep: s.SaslStep | null }>,
 }>;

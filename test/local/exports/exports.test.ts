@@ -9,8 +9,9 @@ import { it } from 'node:test';
 import { values as client } from '../../golden/exports/client.ts';
 import { values as protocol } from '../../golden/exports/protocol.ts';
 import { values as session } from '../../golden/exports/session.ts';
+import { values as testing } from '../../golden/exports/testing.ts';
 
-for (const [door, values] of Object.entries({ protocol, client, session })) {
+for (const [door, values] of Object.entries({ protocol, client, session, testing })) {
   it(`${door} has every value that it was released with`, () => {
     assert.ok(values.length > 0);
     assert.ok(!values.includes(undefined));
