@@ -36,8 +36,13 @@ for (const release of RELEASES) {
 /** Runs `zabra snapshot` in this process, which is ten times cheaper than starting one. */
 async function snapshot(t: TestContext, ...args: readonly string[]): Promise<void> {
   const errors = t.mock.method(process.stderr, 'write', () => true);
+  // The command prints strings. Buffers are the test runner's own messages.
+  const write = process.stdout.write.bind(process.stdout);
+  t.mock.method(process.stdout, 'write', (chunk: string | Buffer) => {
+    return typeof chunk === 'string' || write(chunk);
+  });
   await snapshotCommand().parseAsync(args, { from: 'user' });
-  errors.mock.restore();
+  t.mock.restoreAll();
   const code = process.exitCode ?? 0;
   process.exitCode = 0;
   assert.equal(code, 0, errors.mock.calls.map((call) => call.arguments[0]).join(''));

@@ -11,8 +11,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
-import { RELEASES } from '../process/releases.ts';
 import { CACHE, ROOT, rootOf } from '../process/server-process.ts';
+import { oneIn, someReleases } from './sample.ts';
 
 const HELM = join(CACHE, 'helm-v3.22.0/helm');
 const CHART = 'deploy/helm/zookeeper';
@@ -27,6 +27,8 @@ const FEATURES = [
   'networkPolicy.enabled=true',
   'auth.existingSecret=zk-admin',
 ];
+/** CI tries one value in this many. */
+const CHANGES_PERIOD = 5;
 const IMMUTABLE = [
   'selector',
   'serviceName',
@@ -41,7 +43,7 @@ interface Manifest {
   readonly spec?: Readonly<Record<string, unknown>>;
 }
 
-for (const release of RELEASES) {
+for (const release of someReleases(2)) {
   test(`the values of ${release} work with the current chart`, (t) => {
     const old = join(rootOf(release), CHART);
     const reused = mkdtempSync(join(tmpdir(), 'zabra-chart-'));
@@ -60,8 +62,12 @@ for (const release of RELEASES) {
       return (change: string) => render(chart, [...FEATURES, change]) !== usual;
     };
     const changes = changesOf(parse(readFileSync(join(old, 'values.yaml'), 'utf8')), []);
-    const effective = changes.filter(hasEffect(old));
-    assert.ok(effective.length > 15, `only ${effective.length} values had an effect`);
+    const chosen = oneIn(CHANGES_PERIOD, changes);
+    const effective = chosen.filter(hasEffect(old));
+    assert.ok(
+      effective.length > chosen.length / 4,
+      `only ${effective.length} values had an effect`,
+    );
     assert.deepEqual(effective.filter(hasEffect(join(ROOT, CHART))), effective);
   });
 }

@@ -6,8 +6,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { connect, type ZooKeeperClient } from '@zabra/client';
-import { RELEASES } from '../process/releases.ts';
 import { CALLS, type Call, CONNECTS, type Untyped } from './client-calls.ts';
+import { someReleases } from './sample.ts';
 import { type ClientLibrary, clientOf, Standalone } from './standalone.ts';
 
 /** What 0.1.0 did with the calls that are now refused, or that now do what they ask for. */
@@ -45,7 +45,7 @@ before(async () => {
 });
 after(() => server[Symbol.asyncDispose]());
 
-for (const release of RELEASES) {
+for (const release of someReleases(0)) {
   test(`calls that worked with ${release} work in the same way`, async () => {
     const [old, now] = [await clientOf(release), await clientOf('zabra')];
     await using oldClient = await old.connect(server.address);

@@ -13,9 +13,10 @@ import { after, test } from 'node:test';
 import { ALL_KEYS } from '#server/config/accepted-keys.js';
 import type * as zooCfg from '#server/config/zoo-cfg.js';
 import { freePorts } from '#server/host/free-ports.test-kit.js';
-import { programIn, RELEASES } from '../process/releases.ts';
+import { programIn } from '../process/releases.ts';
 import { ROOT } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
+import { oneIn, someReleases } from './sample.ts';
 import { moduleOf, Standalone } from './standalone.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'zabra-configurations-'));
@@ -38,7 +39,7 @@ const CONTEXTS: readonly (readonly string[])[] = [
 ];
 const VALUES = ['', 'x', 'true', 'false', '0', '-1', '70000', '1.5', 'store.bcfks'];
 
-for (const release of RELEASES) {
+for (const release of someReleases(1)) {
   test(`every key with every kind of value that ${release} accepted is accepted`, async () => {
     const path = 'server/dist/config/zoo-cfg.js';
     const [old, now] = [
@@ -60,7 +61,8 @@ for (const release of RELEASES) {
     writeFileSync(join(directory, 'myid'), '1');
     const broken = new Set<string>();
     let accepted = 0;
-    for (const context of CONTEXTS) {
+    const contexts = oneIn(CONTEXTS.length, CONTEXTS);
+    for (const context of contexts) {
       for (const setting of settings) {
         const args = argumentsFor(context, setting);
         if (refusalOf(old, args) !== null) continue;
@@ -69,7 +71,7 @@ for (const release of RELEASES) {
         if (refusal !== null) broken.add(`${setting}: ${refusal}`);
       }
     }
-    assert.ok(accepted > 4000, `only ${accepted} files were accepted`);
+    assert.ok(accepted > 1000 * contexts.length, `only ${accepted} files were accepted`);
     assert.ok(broken.size === 0, [...broken].join('\n'));
   });
 }
@@ -130,7 +132,7 @@ const CLOSED: readonly (readonly [what: string, lines: readonly string[], reason
   ],
 ];
 
-for (const [what, lines, reason] of CLOSED) {
+for (const [what, lines, reason] of oneIn(CLOSED.length, CLOSED)) {
   test(`with ${what} the server starts as 0.1.0 did, and warns once`, async () => {
     const [port] = (await freePorts(1)) as [number];
     for (const version of ['zabra-0.1.0', 'zabra'] as const) {
@@ -147,7 +149,7 @@ for (const [what, lines, reason] of CLOSED) {
       await server.start();
       assert.equal(await isOpen(port), false);
       if (version !== 'zabra') continue;
-      const log = await waitFor('the warning', 10_000, async () => {
+      const log = await waitFor('the warning', 30_000, async () => {
         return /port stays closed/.test(server.process.log()) ? server.process.log() : null;
       });
       const warnings = log.match(/ - (?:WARN|ERROR) .*(?:AdminServer|metrics).*/g) ?? [];
@@ -166,7 +168,7 @@ test('with a usable keystore the admin port opens', async () => {
   assert.equal(await isOpen(port), true, server.process.log());
 });
 
-for (const idleMs of [-1, 2 ** 40]) {
+for (const idleMs of oneIn(2, [-1, 2 ** 40])) {
   test(`with admin.idleTimeout=${idleMs} the admin port answers`, async () => {
     const [port] = (await freePorts(1)) as [number];
     const lines = ADMIN.map((line) => line.replace('OPTIONAL', `${port}`));

@@ -8,19 +8,23 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { RELEASES } from '../process/releases.ts';
 import { KeptHome, type KeptName } from './kept-home.ts';
+import { someReleases } from './sample.ts';
 
 const NAMES: readonly (readonly [KeptName, string])[] = [
   ['alone', 'a standalone server'],
   ['member', 'a member of three'],
 ];
 
-for (const release of RELEASES) {
-  describe(`the data of ${release}`, () => {
+// A member takes seconds to give up on a quorum, so the cases wait side by side.
+describe('stored data', { concurrency: 3 }, () => {
+  for (const release of RELEASES) {
+    // The current code always reads the data. Only the rollback is sampled.
+    const rollback = someReleases(0).filter((one) => one === release);
     for (const [name, who] of NAMES) {
-      it(`is read completely, and again after a rollback, for ${who}`, async () => {
+      it(`of ${release} is read completely, and again after a rollback, for ${who}`, async () => {
         const home = await KeptHome.open(release, name);
         try {
-          for (const kind of ['zabra', release] as const) {
+          for (const kind of ['zabra', ...rollback] as const) {
             const { contents, log } = await home.read(kind);
             assert.deepEqual(contents.split('\n'), home.contents().split('\n'), kind);
             assert.match(log, /Truncating "log\.[0-9a-f]+" to \d+ bytes/);
@@ -31,5 +35,5 @@ for (const release of RELEASES) {
         }
       });
     }
-  });
-}
+  }
+});

@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { freePorts } from '#server/host/free-ports.test-kit.js';
-import { RELEASES } from '../process/releases.ts';
 import { type ServerKind, ServerProcess } from '../process/server-process.ts';
+import { someReleases } from './sample.ts';
 
-const PAIRS: readonly (readonly [ServerKind, ServerKind])[] = RELEASES.flatMap(
+const PAIRS: readonly (readonly [ServerKind, ServerKind])[] = someReleases(1).flatMap(
   (release) =>
     [
       ['zabra', release],
@@ -25,7 +25,10 @@ describe('a data directory', () => {
       const [holder, other] = [first, second].map((kind, index) => {
         const port = ports[index] as number;
         const config = join(root, `${index}.cfg`);
-        writeFileSync(config, `dataDir=${root}/data\nclientPort=${port}\n`);
+        writeFileSync(
+          config,
+          `dataDir=${root}/data\nclientPort=${port}\nclientPortAddress=127.0.0.1\n`,
+        );
         return new ServerProcess(kind, config, join(root, `${index}.log`), port);
       }) as [ServerProcess, ServerProcess];
       try {

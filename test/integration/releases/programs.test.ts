@@ -1,17 +1,21 @@
 /** Checks that the exports, commands and flags of earlier releases still exist. */
 
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { promisify } from 'node:util';
-import { createProgram } from '#server/cli/program.js';
-import { programIn, RELEASES, type Release } from '../process/releases.ts';
+import type { Command } from 'commander';
+import type * as program from '#server/cli/program.js';
+import { RELEASES, type Release } from '../process/releases.ts';
 import { ROOT, rootOf } from '../process/server-process.ts';
+import { run } from './command.ts';
+import { someReleases } from './sample.ts';
 import { moduleOf, type Version } from './standalone.ts';
 
 type Exports = Readonly<Record<string, string | { readonly default: string }>>;
+
+/** These cannot list their commands for a program, so their help texts are read. */
+const ONLY_HELP: readonly Version[] = ['zabra-0.1.0', 'zabra-0.2.0'];
 
 /** Commands that do not parse their arguments with commander and do not handle `--help`. */
 const WITHOUT_HELP = new Set([
@@ -34,16 +38,20 @@ for (const release of RELEASES) {
     );
   });
 
-  test(`every command and flag of ${release} still exists`, async () => {
-    assert.deepEqual(await missingWords(release, []), []);
-  });
-
   test(`every script in bin/ of ${release} still exists`, () => {
     const scripts = readdirSync(join(rootOf(release), 'bin'));
     assert.deepEqual(
       scripts.filter((name) => !existsSync(join(ROOT, 'bin', name))),
       [],
     );
+  });
+}
+
+// Reading help texts takes a process for each command, so CI reads those of one release.
+for (const release of RELEASES) {
+  if (ONLY_HELP.includes(release) && !someReleases(1).includes(release)) continue;
+  test(`every command and flag of ${release} still exists`, async () => {
+    assert.deepEqual(await missingWords(release, []), []);
   });
 }
 
@@ -83,10 +91,11 @@ function membersOf(value: unknown): string[] {
   return names.filter((name) => name !== 'constructor');
 }
 
-/** The flags and subcommands in the release's help texts that the current help texts lack. */
+/** The flags and subcommands of the release that the current program lacks. */
 async function missingWords(release: Release, command: readonly string[]): Promise<string[]> {
   const [then, now] = await Promise.all([wordsOf(release, command), wordsOf('zabra', command)]);
   assert.ok(then.includes('--help'), `no help for "${command.join(' ')}"`);
+  assert.ok(command.length > 0 || then.includes('server'), 'no commands were found');
   const missing = then
     .filter((word) => !now.includes(word))
     .map((word) => [...command, word].join(' '));
@@ -98,15 +107,23 @@ async function missingWords(release: Release, command: readonly string[]): Promi
 }
 
 async function wordsOf(version: Version, command: readonly string[]): Promise<string[]> {
-  const args = [programIn(rootOf(version)), ...command, '--help'];
-  const { stdout } = await promisify(execFile)(process.execPath, args);
-  const [, options = ''] = /^Options:\n((?: .*\n)+)/m.exec(stdout) ?? [];
-  // The main help is grouped, and hides the internal commands.
-  const isMain = version === 'zabra' && command.length === 0;
-  const all = isMain ? ['help', ...createProgram().commands.map((one) => one.name())] : [];
-  const [, commands = ''] = /^Commands:\n((?: .*\n)+)/m.exec(stdout) ?? [];
+  if (ONLY_HELP.includes(version)) return wordsIn(await run(version, ...command, '--help'));
+  const cli = await moduleOf<typeof program>(version, 'server/dist/cli/program.js');
+  const found = (await cli.allCommands()).get(['zabra', ...command].join(' '));
+  const { commands, options } = found ?? hiddenIn(cli.createProgram(), command);
+  const flags = options.flatMap(({ short, long }) => [short ?? [], long ?? []].flat());
+  return ['-h', '--help', 'help', ...flags, ...commands.map((one) => one.name())];
+}
+
+function hiddenIn({ commands }: Command, [name]: readonly string[]): Command {
+  return commands.find((one) => one.name() === name) ?? assert.fail(`no command "${name}"`);
+}
+
+function wordsIn(help: string): string[] {
+  const [, options = ''] = /^Options:\n((?: .*\n)+)/m.exec(help) ?? [];
+  const [, commands = ''] = /^Commands:\n((?: .*\n)+)/m.exec(help) ?? [];
   const flags = (options.match(/^ {2}-[\w-]+(?:, --[\w-]+)?/gm) ?? []).flatMap((line) =>
     line.trim().split(', '),
   );
-  return [...flags, ...all, ...(commands.match(/(?<=^ {2})[a-z][\w-]*/gm) ?? [])];
+  return [...flags, ...(commands.match(/(?<=^ {2})[a-z][\w-]*/gm) ?? [])];
 }

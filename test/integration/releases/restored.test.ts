@@ -39,7 +39,9 @@ describe('a restored directory', () => {
     doctor: ['--stopped', at('zoo.cfg')],
   };
   for (const [command, args] of oneIn(3, Object.entries(COMMANDS))) {
-    it(`G1: is read by ${command}`, () => run('zabra', ...command.split(' '), ...args).then());
+    it(`G1: is read by ${command}`, async () => {
+      await run('zabra', ...command.split(' '), ...args);
+    });
   }
 
   it("G1: is read by the console's history", async () => {
