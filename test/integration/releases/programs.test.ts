@@ -9,7 +9,7 @@ import type * as program from '#server/cli/program.js';
 import { RELEASES, type Release } from '../process/releases.ts';
 import { ROOT, rootOf } from '../process/server-process.ts';
 import { run } from './command.ts';
-import { someReleases } from './sample.ts';
+import { IS_SAMPLED } from './sample.ts';
 import { moduleOf, type Version } from './standalone.ts';
 
 type Exports = Readonly<Record<string, string | { readonly default: string }>>;
@@ -47,9 +47,10 @@ for (const release of RELEASES) {
   });
 }
 
-// Reading help texts takes a process for each command, so CI reads those of one release.
+// Reading help texts takes a process for each command, so CI checks only the later releases,
+// which had all the commands and flags of the earlier ones.
 for (const release of RELEASES) {
-  if (ONLY_HELP.includes(release) && !someReleases(1).includes(release)) continue;
+  if (ONLY_HELP.includes(release) && IS_SAMPLED) continue;
   test(`every command and flag of ${release} still exists`, async () => {
     assert.deepEqual(await missingWords(release, []), []);
   });
