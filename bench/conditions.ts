@@ -1,14 +1,9 @@
-/** The conditions that a benchmark imposes equally on every system: JVM options, syncs and TLS. */
+/** The conditions that a benchmark imposes equally on every system: slow syncs and TLS. */
 
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { Authority, CN, writePem } from '#server/io/tls/certificates.test-kit.js';
 import { ROOT } from '../test/integration/process/server-process.ts';
-
-/** The tests start JVMs without the optimizing compiler; a benchmark needs the usual settings. */
-export const PRODUCTION_JVM = {
-  _JAVA_OPTIONS: '-XX:TieredStopAtLevel=4 -XX:-UseSerialGC -XX:+UseG1GC -Xmx1g',
-};
 
 export interface Conditions {
   readonly environment: Readonly<Record<string, string>>;
@@ -22,7 +17,7 @@ interface Tls {
   readonly configLines: readonly string[];
 }
 
-export const PLAIN: Conditions = { environment: PRODUCTION_JVM, tls: null };
+export const PLAIN: Conditions = { environment: {}, tls: null };
 
 /** Compiles `slow-sync.c` into `directory`, and returns the variables that preload it. */
 export function slowSyncs(directory: string, delayMs: number): Record<string, string> {

@@ -5,7 +5,6 @@
  */
 
 import { connect } from '@zabra/client';
-import { PRODUCTION_JVM } from './conditions.ts';
 import { TestEnsemble } from '../test/integration/process/ensemble.ts';
 import { askSrvr, askWord } from '../test/integration/process/four-letter-word.ts';
 import type { ServerKind, ServerProcess } from '../test/integration/process/server-process.ts';
@@ -43,7 +42,6 @@ export class FailoverSide {
   static async start(kind: ServerKind): Promise<FailoverSide> {
     const ensemble = await TestEnsemble.create({
       kinds: [kind, kind, kind],
-      environment: PRODUCTION_JVM,
       extra: kind === 'zabra' ? ['4lw.commands.whitelist=*, ydld'] : [],
     });
     const side = new FailoverSide(kind, ensemble);

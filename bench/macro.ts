@@ -21,7 +21,7 @@ import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ROOT as CHECKOUT } from '../test/integration/process/server-process.ts';
-import { type Conditions, makeTls, PRODUCTION_JVM, slowSyncs } from './conditions.ts';
+import { type Conditions, makeTls, slowSyncs } from './conditions.ts';
 import { javaVersion, median, numberOf } from './figures.ts';
 import { type Ratios, verdictsOf } from './guard.ts';
 import { LimitProcesses } from './limit-process.ts';
@@ -59,7 +59,7 @@ const syncMs = numberOf('--sync-ms', values['sync-ms'], 0);
 const directory = mkdtempSync(join(tmpdir(), 'zabra-bench-'));
 process.on('exit', () => rmSync(directory, { recursive: true }));
 const conditions: Conditions = {
-  environment: { ...PRODUCTION_JVM, ...(syncMs > 0 ? slowSyncs(directory, syncMs) : {}) },
+  environment: syncMs > 0 ? slowSyncs(directory, syncMs) : {},
   tls: values.tls ? makeTls(directory) : null,
 };
 /** `limit.ts` has no TLS. The guard also omits it, as that ratio depends heavily on the disk. */

@@ -14,7 +14,6 @@ import { TestEnsemble } from '../test/integration/process/ensemble.ts';
 import { askSrvr } from '../test/integration/process/four-letter-word.ts';
 import type { ServerKind } from '../test/integration/process/server-process.ts';
 import { javaVersion, median, numberOf } from './figures.ts';
-import { PRODUCTION_JVM } from './conditions.ts';
 import type { Outcome } from './overload-loads.ts';
 import { usageOf } from './process-usage.ts';
 
@@ -84,7 +83,6 @@ class Contender {
     const ensemble = await TestEnsemble.create({
       kinds: [kind, kind, kind],
       extra: ['clientPortListenBacklog=4096'],
-      environment: PRODUCTION_JVM,
     });
     return new Contender(ensemble);
   }

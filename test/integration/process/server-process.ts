@@ -25,6 +25,8 @@ export const CACHE =
 const DEBIAN_JARS = '/usr/share/java';
 /** A JVM that runs for only seconds is faster without the C2 compiler. */
 export const SHORT_LIVED_JVM = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'] as const;
+/** The heap that ZooKeeper's scripts give a server, and the collector of a server-class machine. */
+const PRODUCTION_JVM = ['-Xmx1000m', '-XX:+UseG1GC'] as const;
 /** As in `install-peers.sh`. */
 const LOGBACK_VERSION = '1.3.15';
 
@@ -116,9 +118,19 @@ function commandOf(kind: ServerKind, configFile: string): [string, string[]] {
     return [process.execPath, [programIn(rootOf(kind)), 'server', configFile]];
   }
   const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
-  const heap = process.env['ZABRA_APACHE_HEAP'] ?? '512m';
-  const options = [`-Xmx${heap}`, '-Dzookeeper.admin.enableServer=false', '-cp'];
-  return ['java', [...SHORT_LIVED_JVM, ...options, serverClassPathOf(kind), main, configFile]];
+  const options = [...serverJvmOptions(process.env), '-Dzookeeper.admin.enableServer=false'];
+  return ['java', [...options, '-cp', serverClassPathOf(kind), main, configFile]];
+}
+
+/**
+ * Only a file that the test runner started gets a JVM that is tuned to start quickly. Any other
+ * program may be a benchmark, whose comparison must be with Apache as it runs in production.
+ */
+export function serverJvmOptions(environment: NodeJS.ProcessEnv): readonly string[] {
+  const isTest = environment['NODE_TEST_CONTEXT'] !== undefined;
+  const options = isTest ? [...SHORT_LIVED_JVM, '-Xmx512m'] : PRODUCTION_JVM;
+  const heap = environment['ZABRA_APACHE_HEAP'];
+  return heap === undefined ? options : [...options, `-Xmx${heap}`];
 }
 
 /** The class path plus the logging backend, which servers need and shells should not have. */
