@@ -5,7 +5,7 @@
 #   deploy/image/fetch.sh [--architecture NAME]      NAME as in Debian: amd64, arm64
 #
 #   root-SUITE-ARCHITECTURE-SUM.tar  Debian's essential packages and the tools the tutorial uses
-#   node-VERSION-ARCHITECTURE        the Node runtime, verified against node.sha256
+#   node-ARCHITECTURE                the Node runtime, verified against node.sha256
 #   libraries-ARCHITECTURE-SUM       the runtime dependencies in package-lock.json
 #
 # SUM is a hash of the requested packages. Inputs that are already cached are reused, and concurrent
@@ -57,23 +57,8 @@ if [ ! -f "$root" ]; then
   mv "$aside/root.tar" "$root"
 fi
 
-# The Node runtime.
-if ! line=$(grep " $architecture " deploy/image/node.sha256); then
-  echo "fetch.sh: node.sha256 has no Node for \"$architecture\"" >&2
-  exit 1
-fi
-read -r sum version _ package <<<"$line"
-node=$cache/node-$version-$architecture
-if ! printf '%s  %s\n' "$sum" "$node" | sha256sum --check --status 2>/dev/null; then
-  need npm
-  (cd "$aside" && npm pack --silent "$package@$version" >/dev/null)
-  tar -C "$aside" -xzf "$aside/$package-$version.tgz" package/bin/node
-  if ! printf '%s  %s\n' "$sum" "$aside/package/bin/node" | sha256sum --check --status; then
-    echo "fetch.sh: $package@$version is not the Node that node.sha256 records" >&2
-    exit 1
-  fi
-  mv "$aside/package/bin/node" "$node"
-fi
+node=$cache/node-$architecture
+deploy/image/fetch-node.sh "$architecture" "$node"
 
 # The libraries, verified against the lock file's checksums, with their licence files. koffi has a
 # native part, which must match the image's architecture.

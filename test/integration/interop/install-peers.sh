@@ -5,16 +5,10 @@
 # (npm), the Go client and its tests (Go modules), the openssl command, which makes the
 # certificates, systemd's containers, Prometheus and Chromium (Debian), and kustomize, helm and
 # Porcupine (Go modules).
-#
-# Uses package registries only through their standard clients. An unavailable peer is an error,
-# never a skip. Everything except Debian's packages goes into a cache that this user's checkouts
-# share. Each directory there is named by version and marked when complete, and is then reused. A
-# concurrent run waits for the first.
 set -euo pipefail
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd)
-# As in test/integration/process/server-process.ts.
-cache=${ZABRA_INTEROP_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/zabra/interop}
+# shellcheck source=test/integration/interop/installing.sh
+. "$(dirname "${BASH_SOURCE[0]}")/installing.sh"
 
 kazoo_version=2.10.0
 pure_sasl_version=0.6.2
@@ -27,41 +21,8 @@ logback_version=1.3.15
 reload4j_version=1.2.25
 curator_version=5.9.0
 kafka_version=3.9.1
-newer_node_version=24
 kustomize_version=v5.7.1
 helm_version=v3.22.0
-dependency_plugin=org.apache.maven.plugins:maven-dependency-plugin:3.6.1
-
-log=$cache/install.log
-mkdir -p "$cache"
-exec {lock}>"$cache/lock"
-flock "$lock"
-: >"$log"
-
-# quietly COMMAND...: output goes to the log, and to the terminal only when the command failed.
-quietly() {
-  if ! "$@" >>"$log" 2>&1; then
-    echo "install-peers: failed: $*" >&2
-    tail -n 40 "$log" >&2
-    return 1
-  fi
-}
-
-as_root() {
-  if [ "$(id -u)" = 0 ]; then "$@"; else sudo -n "$@"; fi
-}
-
-apt_lists_fresh=no
-# apt_install PACKAGE...: the lists are read anew once, because those of a new machine are empty
-# and those of an old one name files that are gone. No package may start a service of its own.
-apt_install() {
-  if [ "$apt_lists_fresh" = no ]; then
-    quietly as_root apt-get -o DPkg::Lock::Timeout=600 update
-    apt_lists_fresh=yes
-  fi
-  quietly as_root env DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 \
-    apt-get -o DPkg::Lock::Timeout=600 install -y --no-install-recommends "$@"
-}
 
 install_debian_zookeeper() {
   local jar
@@ -168,27 +129,6 @@ JSON
   touch "$target/.complete"
 }
 
-# One dependency of a generated pom; versions are those that release 3.9.5 was built with.
-dependency() {
-  printf '<dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version>' \
-    "$1" "$2" "$3"
-  printf '<scope>runtime</scope></dependency>\n'
-}
-
-pom_head() {
-  cat <<'XML'
-<project xmlns="http://maven.apache.org/POM/4.0.0">
-<modelVersion>4.0.0</modelVersion>
-<groupId>zabra.interop</groupId><artifactId>peers</artifactId><version>1</version>
-<packaging>pom</packaging>
-<dependencies>
-XML
-}
-
-pom_tail() {
-  printf '</dependencies>\n</project>\n'
-}
-
 # ZooKeeper's pom leaves out what its own distribution ships. What a server and the shell need of it
 # is named here, the AdminServer's libraries among it; from 3.10 on also what a port for TLS needs.
 write_apache_pom() {
@@ -283,53 +223,19 @@ install_kafka_clients() {
   touch "$target/.complete"
 }
 
-# A newer Node, whose TLS and OpenSSL differ: the admission table runs on it as well.
-install_newer_node() {
-  local target=$cache/node-$newer_node_version
-  if [ -e "$target/.complete" ]; then return 0; fi
-  if ! command -v micromamba >/dev/null; then
-    echo "install-peers: Node $newer_node_version comes from conda-forge; install micromamba" >&2
-    return 1
-  fi
-  rm -rf "$target"
-  quietly micromamba create -y -p "$target" -c conda-forge "nodejs=$newer_node_version"
-  touch "$target/.complete"
+# The very binary that the image ships; scripts/on-image-node.sh runs tests on it.
+install_image_node() {
+  mkdir -p "$cache/image-node"
+  quietly "$root/deploy/image/fetch-node.sh" "$(dpkg --print-architecture)" "$cache/image-node/node"
 }
 
 install_curator() {
-  local target=$cache/curator-$curator_version
-  local discovery=$target/lib/curator-x-discovery-$curator_version.jar
-  if [ -e "$target/.complete" ] && [ -e "$discovery" ]; then return 0; fi
-  command -v mvn >/dev/null || apt_install maven
-  command -v javac >/dev/null || apt_install default-jdk-headless
-  rm -rf "$target"
-  mkdir -p "$target/lib"
-  {
-    pom_head
-    dependency org.apache.curator curator-x-discovery "$curator_version"
-    dependency org.slf4j slf4j-simple 1.7.36
-    pom_tail
-  } >"$target/pom.xml"
-  quietly mvn -B -q -f "$target/pom.xml" "$dependency_plugin:copy-dependencies" \
-    -DincludeScope=runtime -DoutputDirectory="$target/lib"
-  test -e "$discovery"
-  touch "$target/.complete"
+  install_jars "curator-$curator_version" \
+    "org.apache.curator:curator-x-discovery:$curator_version" org.slf4j:slf4j-simple:1.7.36
 }
 
 install_java_client() {
-  local target=$cache/java-client-$1
-  if [ -e "$target/.complete" ]; then return 0; fi
-  command -v mvn >/dev/null || apt_install maven
-  rm -rf "$target"
-  mkdir -p "$target/lib"
-  {
-    pom_head
-    dependency org.apache.zookeeper zookeeper "$1"
-    pom_tail
-  } >"$target/pom.xml"
-  quietly mvn -B -q -f "$target/pom.xml" "$dependency_plugin:copy-dependencies" \
-    -DincludeScope=runtime -DoutputDirectory="$target/lib"
-  touch "$target/.complete"
+  install_jars "java-client-$1" "org.apache.zookeeper:zookeeper:$1"
 }
 
 install_c_library() {
@@ -423,16 +329,6 @@ install_helm() {
   install_go_program helm helm.sh/helm/v3/cmd/helm "$helm_version"
 }
 
-# timed NAME FUNCTION [ARGUMENT]...: one line a peer.
-timed() {
-  local name=$1 start=$EPOCHREALTIME
-  shift
-  # Not in a condition: there the shell would switch off "stop at the first error".
-  "$@"
-  awk -v name="$name" -v a="$start" -v b="$EPOCHREALTIME" \
-    'BEGIN { printf "peer %-28s ready in %5.1f s\n", name, b - a }'
-}
-
 timed 'apache-zookeeper 3.8.0' install_debian_zookeeper
 timed 'Kerberos (Debian)' install_kerberos
 timed "kazoo $kazoo_version" install_kazoo
@@ -451,7 +347,7 @@ done
 timed "logback $logback_version" install_logback
 timed "reload4j $reload4j_version" install_reload4j
 timed "kafka-clients $kafka_version" install_kafka_clients
-timed "node $newer_node_version" install_newer_node
+timed 'Node of the image' install_image_node
 timed 'C client shell (Debian)' install_c_shell
 timed 'C client library (Debian)' install_c_library
 timed 'containers with systemd (Debian)' install_machines

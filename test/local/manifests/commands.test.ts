@@ -1,10 +1,13 @@
 /** Checks that every command and option that the manifests' containers use exists. */
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import type { ICronJob } from 'kubernetes-models/batch/v1';
 import { packageVersion } from '#server/host/version.js';
 import { zabra } from '../../integration/process/recover-command.ts';
+import { ROOT } from '../../integration/process/server-process.ts';
 import { ManifestSet, serverOf } from './manifest-set.ts';
 import { goldenFile, RENDERINGS } from './renderings.ts';
 
@@ -15,6 +18,13 @@ describe('container images', () => {
         assert.equal(serverOf(set).image, `localhost/zabra:${packageVersion()}`, rendering.name);
       }
     }
+  });
+
+  it('G3: have the Node that the tests run on, however they are built', () => {
+    const read = (name: string) => readFileSync(join(ROOT, 'deploy/image', name), 'utf8');
+    const [, fromSource] = /^ARG NODE_IMAGE=node:([\d.]+)-/m.exec(read('Containerfile')) ?? [];
+    const recorded = read('node.sha256').match(/(?<= )\d+\.\d+\.\d+(?= )/g);
+    assert.deepEqual(recorded, [fromSource, fromSource]);
   });
 });
 
