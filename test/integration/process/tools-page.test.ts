@@ -9,6 +9,7 @@ import { after, before, describe, it } from 'node:test';
 import { connect } from '@zabra/client';
 import { startServers, type TestServers } from '#server/testing/index.js';
 import { ManualPage } from '../../system/manual/manual-page.ts';
+import { PATIENT, TestEnsemble } from './ensemble.ts';
 import { ROOT } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -136,6 +137,25 @@ describe('the commands of docs/tools.md', { concurrency: 1 }, () => {
     assert.match(over, /^Would have: 0 znodes created[^]*Add --yes[^]*^0 znodes created/m);
     recorder.kill('SIGTERM');
     assert.equal(await ended, 0, log);
+  });
+
+  it('restore through the AdminServer', async () => {
+    const kinds = ['zabra', 'zabra', 'zabra'] as const;
+    await TestEnsemble.run({ kinds, withAdmin: true, extra: PATIENT }, async (ensemble) => {
+      await ensemble.start();
+      const client = await connect(`127.0.0.1:${ensemble.servers[0]?.clientPort}`);
+      await client.create('/saved');
+      await client.close();
+      const hosts = ensemble.adminPorts.map((port) => `127.0.0.1:${port}`);
+      const places = {
+        'zk1:8080': `${hosts[0]}`,
+        'zk1 zk2 zk3': hosts.join(' '),
+        '$host:8080': '$host',
+      };
+      const said = await run('commands/restore', places, backups);
+      const states = said.match(/(?<="zabra_restore" : ")\w+/g);
+      assert.deepEqual(states, ['waiting', 'waiting', 'restored']);
+    });
   });
 
   it('measure the machine', async () => {
