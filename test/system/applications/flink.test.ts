@@ -1,0 +1,108 @@
+/** A Flink job under two job managers with ZooKeeper high availability, while members restart. */
+
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
+import { TestEnsemble } from '../../integration/process/ensemble.ts';
+import { CACHE, ROOT, SHORT_LIVED_JVM } from '../../integration/process/server-process.ts';
+import { waitFor } from '../../integration/process/wait-for.ts';
+import { ApplicationProcess, withProcesses } from './application-process.ts';
+import { DEADLINE_MS, restartMembers, threeMembers } from './member-faults.ts';
+
+const JARS = join(CACHE, 'flink/pyflink/lib/*');
+const JOB_ID = '5a'.repeat(16);
+const JOB_MANAGER = 'org.apache.flink.container.entrypoint.StandaloneApplicationClusterEntryPoint';
+const TASK_MANAGER = 'org.apache.flink.runtime.taskexecutor.TaskManagerRunner';
+/** Flink's scripts compute these; a task manager that is started without them needs them all. */
+const MEMORY = [
+  'framework.heap.size',
+  'framework.off-heap.size',
+  'task.heap.size',
+  'task.off-heap.size',
+  'managed.size',
+  'network.min',
+  'network.max',
+  'jvm-metaspace.size',
+  'jvm-overhead.min',
+  'jvm-overhead.max',
+];
+const POLL_MS = 250;
+
+/** The part of the REST reply `/jobs/ID/checkpoints` that is used here. */
+interface Checkpoints {
+  readonly counts: { readonly restored: number };
+  readonly latest: Record<'completed' | 'restored', { readonly id: number } | null>;
+}
+
+test('a Flink job runs on, and its standby resumes from the last checkpoint', async (t) => {
+  await TestEnsemble.run(threeMembers(), async (ensemble) => {
+    const { directory } = ensemble;
+    const source = join(ROOT, 'test/system/applications/FlinkJob.java');
+    execFileSync('javac', ['-proc:none', '-d', directory, '-cp', JARS, source]);
+    writeFileSync(join(directory, 'config.yaml'), configurationFor(ensemble));
+    await ensemble.start();
+    await withProcesses('SIGKILL', async (processes) => {
+      const [first = 0, second = 0] = await freePorts(2);
+      const active = startJobManager(directory, first);
+      const sizes = MEMORY.map((name) => `-Dtaskmanager.memory.${name}=64m`);
+      processes.push(active, startFlink(directory, 'task-manager', TASK_MANAGER, sizes));
+      let lastId = 0;
+      const work = async () => {
+        const { counts, latest } = await checkpointAfter(lastId, first);
+        assert.equal(counts.restored, 0, 'the job was restarted');
+        lastId = latest.completed?.id ?? 0;
+      };
+      await work();
+      processes.push(startJobManager(directory, second));
+      t.diagnostic(await restartMembers(ensemble, { sessionCount: 3, work }));
+      await active.end('SIGKILL');
+      const { latest } = await checkpointAfter(lastId, second);
+      assert.ok((latest.restored?.id ?? 0) >= lastId, `checkpoint ${lastId} was lost`);
+    });
+  });
+});
+
+function configurationFor({ directory, connectString }: TestEnsemble): string {
+  const hosts = ['jobmanager.rpc.address', 'jobmanager.bind-host', 'taskmanager.host'];
+  hosts.push('taskmanager.bind-host', 'rest.address', 'rest.bind-address');
+  return [
+    'high-availability.type: zookeeper',
+    `high-availability.storageDir: file://${directory}/high-availability`,
+    `high-availability.zookeeper.quorum: ${connectString}`,
+    'high-availability.zookeeper.client.session-timeout: 20 s',
+    // Without this, Flink restarts its job whenever the member that it is connected to stops.
+    'high-availability.zookeeper.client.tolerate-suspended-connections: true',
+    `execution.checkpointing.dir: file://${directory}/checkpoints`,
+    `io.tmp.dirs: ${directory}`,
+    `web.tmpdir: ${directory}`,
+    `web.refresh-interval: ${POLL_MS} ms`,
+    'jobmanager.rpc.port: 0',
+    'taskmanager.cpu.cores: 1',
+    ...hosts.map((key) => `${key}: 127.0.0.1`),
+  ].join('\n');
+}
+
+function startJobManager(directory: string, port: number): ApplicationProcess {
+  const args = ['--job-classname', 'FlinkJob', '--job-id', JOB_ID, `-Drest.port=${port}`];
+  return startFlink(directory, `job-manager-${port}`, JOB_MANAGER, args);
+}
+
+function startFlink(directory: string, name: string, main: string, args: readonly string[]) {
+  const opens = ['util', 'lang'].map((one) => `--add-opens=java.base/java.${one}=ALL-UNNAMED`);
+  const logging = '-Dorg.apache.logging.log4j.level=INFO';
+  const jvm = [...SHORT_LIVED_JVM, '-Xmx400m', ...opens, logging, '-cp', `${directory}:${JARS}`];
+  const command = ['java', ...jvm, main, '--configDir', directory, ...args];
+  return new ApplicationProcess(directory, name, command);
+}
+
+function checkpointAfter(id: number, port: number): Promise<Checkpoints> {
+  const poll = async () => {
+    const reply = await fetch(`http://127.0.0.1:${port}/jobs/${JOB_ID}/checkpoints`);
+    const checkpoints = (await reply.json()) as Checkpoints;
+    return (checkpoints.latest.completed?.id ?? 0) > id ? checkpoints : null;
+  };
+  return waitFor(`a checkpoint after ${id}`, DEADLINE_MS, poll, POLL_MS);
+}
