@@ -12,7 +12,6 @@ import { Side } from './side.ts';
 
 const WARM_UP_MS = 1000;
 const SLICE_MS = 2000;
-const ATTEMPTS = 3;
 
 interface Floor {
   readonly name: string;
@@ -36,16 +35,8 @@ const RATES: readonly (readonly [string, number])[] = [
 let passed = 0;
 let failed = 0;
 
-/** Takes the best of up to three attempts, because machine noise can only worsen a result. */
-async function evaluate(floor: Floor, measure: () => Promise<number>): Promise<void> {
-  const { name, unit, bound, atLeast } = floor;
-  const isGood = (one: number): boolean => (atLeast ? one >= bound : one <= bound);
-  let figure = await measure();
-  for (let attempt = 1; attempt < ATTEMPTS && !isGood(figure); attempt++) {
-    const again = await measure();
-    figure = atLeast ? Math.max(figure, again) : Math.min(figure, again);
-  }
-  const good = isGood(figure);
+function evaluate({ name, unit, bound, atLeast }: Floor, figure: number): void {
+  const good = atLeast ? figure >= bound : figure <= bound;
   if (good) passed++;
   else failed++;
   const wanted = `${atLeast ? 'at least' : 'at most'} ${bound}`;
@@ -61,10 +52,6 @@ function shapeOf(name: string): BenchShape {
 
 /** Returns the time in ms from the leader's exit to the next successful write. */
 async function failover(ensemble: TestEnsemble): Promise<number> {
-  for (const server of ensemble.servers) {
-    if (!server.running) server.start();
-    await server.waitUntilServing();
-  }
   const client = await connect(ensemble.connectString);
   const leader = await ensemble.leader();
   const started = performance.now();
@@ -87,34 +74,28 @@ async function run(side: Side<TestEnsemble>): Promise<void> {
     const shape = shapeOf(name);
     await side.connect(shape.connections);
     await side.run(shape, WARM_UP_MS);
-    await evaluate({ name, unit: '/s', bound, atLeast: true }, async () => {
-      return (await side.run(shape, SLICE_MS)).perSecond;
-    });
+    const { perSecond } = await side.run(shape, SLICE_MS);
+    evaluate({ name, unit: '/s', bound, atLeast: true }, perSecond);
     side.disconnect();
   }
   const alone = shapeOf('writes 1 x 1, 1 KiB');
   await side.connect(alone.connections);
-  await evaluate(ONE_WRITE, async () => (await side.run(alone, SLICE_MS)).p50Ms);
+  evaluate(ONE_WRITE, (await side.run(alone, SLICE_MS)).p50Ms);
   side.disconnect();
-  await evaluate(FAILOVER, () => failover(side.ensemble));
+  evaluate(FAILOVER, await failover(side.ensemble));
 }
 
-/** Holds the most recently started ensemble. */
-const sides: Side<TestEnsemble>[] = [];
+const startedMs = performance.now();
+const three = await Side.start('zabra', 3);
+evaluate(START, performance.now() - startedMs);
 let broken = false;
 try {
-  await evaluate(START, async () => {
-    await sides.pop()?.ensemble.end();
-    const started = performance.now();
-    sides.push(await Side.start('zabra', 3));
-    return performance.now() - started;
-  });
-  for (const side of sides) await run(side);
+  await run(three);
 } catch (error) {
   broken = true;
   failed++;
   console.error(error);
 }
-for (const side of sides) await side.ensemble.end(broken);
+await three.ensemble.end(broken);
 console.log(`${passed} passed, ${failed} failed`);
 process.exitCode = failed === 0 ? 0 : 1;

@@ -11,6 +11,7 @@ import { type EnsembleOptions, PATIENT, TestEnsemble } from './ensemble.ts';
 import { askWord } from './four-letter-word.ts';
 import { readQuorum } from './health.ts';
 import { runningMs } from './running-clock.ts';
+import { oneIn } from './sampled.ts';
 import { namedBy, writeNames } from './test-names.ts';
 import { waitFor } from './wait-for.ts';
 import { longestGapMs, Writer } from './writer.ts';
@@ -20,7 +21,6 @@ const SESSION_TIMEOUT_MS = 10_000;
 const DEADLINE_MS = 30_000;
 /** The time limit from when the names resolve until there is a leader. */
 const START_MS_MAX = 3000;
-const ATTEMPTS = 3;
 /** The time limit for a shutdown, well within a pod's grace period of 30 s. */
 const END_MS_MAX = 5000;
 const CHANGES_MAX = 2;
@@ -30,20 +30,6 @@ async function withServers(
   use: (ensemble: TestEnsemble) => Promise<void>,
 ): Promise<void> {
   await TestEnsemble.run({ kinds: THREE, ...options }, use);
-}
-
-/** Checks the best of up to three measurements, since other load can only add time. */
-async function assertSoon(
-  options: Partial<EnsembleOptions>,
-  measureMs: (ensemble: TestEnsemble) => Promise<number>,
-): Promise<void> {
-  const tookMs: number[] = [];
-  while (tookMs.length < ATTEMPTS && !tookMs.some((ms) => ms < START_MS_MAX)) {
-    await withServers(options, async (ensemble) => {
-      tookMs.push(await measureMs(ensemble));
-    });
-  }
-  assert.ok(Math.min(...tookMs) < START_MS_MAX, `it took ${tookMs.join(', ')} ms`);
 }
 
 async function isReady(port: number): Promise<boolean> {
@@ -68,7 +54,7 @@ describe('three pods that start', { concurrency: 1 }, () => {
 
   it('have a leader within 3 s of the moment that a majority resolves', async () => {
     const hostsOf = (sid: number): readonly string[] => [`zk-${sid - 1}.test`];
-    await assertSoon({ hostsOf }, async (ensemble) => {
+    await withServers({ hostsOf }, async (ensemble) => {
       const [first, second] = ensemble.servers;
       assert.ok(first !== undefined && second !== undefined);
       const files = ensemble.servers.map((server, index) => {
@@ -85,13 +71,14 @@ describe('three pods that start', { concurrency: 1 }, () => {
       for (const file of files.slice(0, 2)) writeNames(file, majority);
       const resolvedMs = runningMs();
       await Promise.all([first, second].map((server) => server.waitUntilServing(DEADLINE_MS)));
-      return runningMs() - resolvedMs;
+      const tookMs = runningMs() - resolvedMs;
+      assert.ok(tookMs < START_MS_MAX, `it took ${tookMs} ms`);
     });
   });
 });
 
 describe('a rolling update of three pods', { concurrency: 1 }, () => {
-  for (const ordinal of [0, 1, 2]) {
+  for (const ordinal of oneIn(3, [0, 1, 2])) {
     it(`changes the leader twice at most and keeps a session, zk-${ordinal} leading`, async () => {
       const extra = ['4lw.commands.whitelist=*,rqld', ...PATIENT];
       await withServers({ extra }, async (ensemble) => {

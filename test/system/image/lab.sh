@@ -116,19 +116,6 @@ less() {
   if [ "$2" -lt "$3" ]; then passed "$1 ($2)"; else failed "$1" "found $2, wanted less than $3"; fi
 }
 
-# quick NAME FOUND LIMIT COMMAND...: as `less`, of a time. What else the machine does can only add
-# to it: the command measures it anew, up to twice, and the least counts.
-quick() {
-  local name=$1 least=$2 limit=$3 again
-  shift 3
-  for _ in 2 3; do
-    if [ "$least" -lt "$limit" ]; then break; fi
-    again=$("$@")
-    if [ "$again" -lt "$least" ]; then least=$again; fi
-  done
-  less "$name" "$least" "$limit"
-}
-
 # said NAME WANTED COMMAND...: what it prints, without the last line feed.
 said() {
   local name=$1 wanted=$2

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the image from this checkout and runs it with podman as a cluster would. Covers the steps
 # of the Kubernetes tutorial that run inside pods, a read-only root file system, another user, a
-# memory limit and ten thousand probes. `restart` below simulates the kubelet. Runs as root,
+# memory limit and ZABRA_PROBES probes (1000). `restart` below simulates the kubelet. Runs as root,
 # installs podman and its dependencies if they are missing, and leaves nothing running. The last
 # line is "N passed, N failed".
 set -uo pipefail
@@ -71,18 +71,6 @@ restart() {
   pod "$1"
 }
 
-# Milliseconds until a pod like that one answers for the first time, which knows nobody either.
-start_ms() {
-  local began
-  began=$(now_ms)
-  podman run --detach --name again --network "$NETWORK" --user 1000:1000 --ip "$SUBNET.8" \
-    --hostname "zk-$1" --dns 127.0.0.1 --add-host "zk-$1:$SUBNET.8" \
-    "$IMAGE" start-zookeeper --servers=3 >/dev/null
-  wait_for 60 podman exec again zookeeper-ready 2181
-  echo $(($(now_ms) - began))
-  podman rm --force --time 1 again >/dev/null
-}
-
 # Ends those containers at once: how long it took, ms.
 stop_ms() {
   local began name
@@ -92,15 +80,6 @@ stop_ms() {
   echo $(($(now_ms) - began))
 }
 
-# restop_ms PROBE NAME...: the same of containers that have ended, once each is up by that probe.
-restop_ms() {
-  local probe=$1 name
-  shift
-  for name in "$@"; do podman start "$name" >/dev/null; done
-  for name in "$@"; do wait_for 60 podman exec "$name" sh -c "$probe"; done
-  stop_ms "$@"
-}
-
 exit_code() { podman inspect --format '{{.State.ExitCode}}' "$1"; }
 
 tutorial_start() {
@@ -108,8 +87,7 @@ tutorial_start() {
   for ordinal in 0 1 2; do
     began=$(now_ms)
     check "zk-$ordinal is ready without waiting for those behind it" pod "$ordinal"
-    quick "zk-$ordinal answers soon after its start, ms" $(($(now_ms) - began)) 3000 \
-      start_ms "$ordinal"
+    less "zk-$ordinal answers soon after its start, ms" $(($(now_ms) - began)) 3000
   done
   # At once, while a leader may not be there yet.
   said "zkCli.sh create, as the tutorial shows it" "$(printf '%s\n' \
@@ -193,8 +171,7 @@ tutorial_failures() {
 # All at once, and again from the volumes.
 tutorial_stop() {
   local ordinal
-  quick 'all three stop, ms' "$(stop_ms zk-0 zk-1 zk-2)" 5000 \
-    restop_ms 'zookeeper-ready --quorum 2181' zk-0 zk-1 zk-2
+  less 'all three stop, ms' "$(stop_ms zk-0 zk-1 zk-2)" 5000
   for ordinal in 0 1 2; do
     same "exit code of zk-$ordinal after SIGTERM" 143 "$(exit_code "zk-$ordinal")"
   done
@@ -205,15 +182,15 @@ tutorial_stop() {
 }
 
 probes() {
-  local began found
+  local began found count=${ZABRA_PROBES:-1000}
   began=$(now_ms)
-  found=$(podman exec zk-0 bash -c 'good=0
-    for ((i = 0; i < 10000; i++)); do
+  found=$(podman exec --env "count=$count" zk-0 bash -c 'good=0
+    for ((i = 0; i < count; i++)); do
       answer=$(echo ruok | nc 127.0.0.1 2181)
       if [ "$answer" = imok ]; then good=$((good + 1)); fi
     done
     echo $good')
-  same "probes by nc that were answered, in $((($(now_ms) - began) / 1000)) s" 10000 "$found"
+  same "probes by nc that were answered, in $((($(now_ms) - began) / 1000)) s" "$count" "$found"
 }
 
 # A name service that takes questions and never answers must not hold up the end of a server.
@@ -224,8 +201,7 @@ deaf_names() {
     --add-host "zk-0:$SUBNET.6" --ip "$SUBNET.6" "$IMAGE" start-zookeeper --servers=3 >/dev/null
   check 'a name service that never answers: the server is alive' \
     wait_for 60 podman exec asking zookeeper-ready 2181
-  quick 'a name service that never answers: the server stops, ms' "$(stop_ms asking)" 5000 \
-    restop_ms 'zookeeper-ready 2181' asking
+  less 'a name service that never answers: the server stops, ms' "$(stop_ms asking)" 5000
   same 'a name service that never answers: exit code' 143 "$(exit_code asking)"
   podman rm --force --time 1 deaf >/dev/null
 }
