@@ -3,31 +3,33 @@
 # Usage: npm run night [-- PART... | -- --list]
 set -euo pipefail
 cd "$(dirname "$0")/.."
-unset NODE_TEST_CONTEXT
-export ZABRA_NO_RETRY=1
+unset NODE_TEST_CONTEXT ZABRA_SAMPLE_SEED
 . scripts/parts.sh
 
 # Each has a function night_NAME.
 NIGHT_PARTS='simulation 5,000 simulation seeds
 damage 5,000 simulation seeds with disk damage
 chaos three and five real servers under faults and disk damage, 20 minutes (peers)
-limits three servers in control groups of 512 MiB, filled until they refuse (root)
+limits servers in control groups of 512 MiB and on small disks, filled up (peers, root)
 ensembles simulated ensembles with a fault at every point instead of at most eight
 mutations every mutation, including those that few seeds detect
 fuzz ten million fuzzed inputs
 recipes 1,000 seeds of the recipes, their contract at every request, a queue of 10,000 items
-processes all process and console tests, including the files that CI leaves out (peers)
+processes all process and console tests, and the commands of the manual (peers, root)
+releases the data, programs and manuals of every earlier release (peers)
 interop all interoperation tests, including the files and rows that CI leaves out (peers)
 third-party the published test suites of kazoo and the Go client (peers)
+applications Kafka, Flink and Patroni while members are killed and restarted (root)
 mixed-recipes the recipes together with Curator and kazoo, a minute each (peers)
 large-trees copies of 100,000 and 1,000,000 znodes (peers, 8 GiB of memory)
 backups 500 seeds of the archive against its model, and imports of 1 GB
 differential 200,000 operations compared with Apache ZooKeeper (peers)
 kazoo-handlers the tests of kazoo again, over gevent and eventlet (peers)
-admission the recorded admission table on Node 24, and against Apache 3.9.5 and 3.10.0 (peers)
-release the npm packages and the images for two architectures (root)
+admission the recorded admission table against Zabra, Apache 3.9.5 and 3.10.0 (peers)
+image-node npm test, the commands and the admission table on the Node of the image (peers)
+release the image under 10,000 probes, the npm packages, the images for two architectures (root)
 kubernetes the tutorial, the production manifests and the chart on four nodes (root, Debian 12)'
-FILE_MINUTES=600
+tests=(node scripts/run-tests.mjs --jobs 2 --minutes 600)
 
 night_simulation() {
   part "simulation from seed $seed" bash scripts/simulation.sh "$seed" 5000
@@ -39,23 +41,21 @@ night_damage() {
 
 night_chaos() {
   install_peers
-  part 'chaos' env ZABRA_CHAOS_SECONDS=1200 \
-    node scripts/run-tests.mjs test/integration/chaos test/dist/integration/chaos 1 "$FILE_MINUTES"
+  part 'chaos' env ZABRA_CHAOS_SECONDS=1200 "${tests[@]}" test/integration/chaos
 }
 
 night_limits() {
-  part 'memory limits' env ZABRA_LIMIT_MIB=512 node scripts/run-tests.mjs \
-    test/system/limits/memory.test.ts test/dist/system/limits/memory.test.js 1 "$FILE_MINUTES"
+  install_peers
+  part 'memory limits' env ZABRA_LIMIT_MIB=512 "${tests[@]}" test/system/limits/memory.test.ts
+  part 'other limits' "${tests[@]}" test/system/limits --except test/system/limits/memory.test.ts
 }
 
 night_ensembles() {
-  part 'simulated ensembles' env ZABRA_NIGHT=1 \
-    node scripts/run-tests.mjs packages/server/src/sim packages/server/dist/sim 2 "$FILE_MINUTES"
+  part 'simulated ensembles' env ZABRA_NIGHT=1 "${tests[@]}" packages/server/src/sim
 }
 
 night_mutations() {
-  part 'mutations' env ZABRA_NIGHT=1 \
-    node scripts/run-tests.mjs test/slow/mutations test/dist/slow/mutations 2 "$FILE_MINUTES"
+  part 'mutations' env ZABRA_NIGHT=1 "${tests[@]}" test/slow/mutations
 }
 
 night_fuzz() {
@@ -65,27 +65,35 @@ night_fuzz() {
 night_recipes() {
   part "recipes from seed $seed" node test/dist/slow/recipes/main.js "$seed" 1000
   part "contract of the recipes with seed $seed" env ZABRA_NIGHT=1 ZABRA_SEED="$seed" \
-    node scripts/run-tests.mjs test/slow/recipes test/dist/slow/recipes 2 "$FILE_MINUTES"
-  part 'queue under 50 leader kills' env ZABRA_NIGHT=1 node scripts/run-tests.mjs \
-    test/integration/process/acked-queue.test.ts \
-      test/dist/integration/process/acked-queue.test.js 1 "$FILE_MINUTES"
+    "${tests[@]}" test/slow/recipes
+  part 'queue under 50 leader kills' env ZABRA_NIGHT=1 \
+    "${tests[@]}" test/integration/process/acked-queue.test.ts
 }
 
 night_processes() {
   install_peers
-  part 'processes' node scripts/run-processes.mjs 2 "$FILE_MINUTES" test/integration/process \
-    test/integration/console
+  part 'processes' "${tests[@]}" test/integration/process test/integration/console \
+    test/system/manual
+}
+
+night_releases() {
+  install_peers
+  part 'earlier releases' "${tests[@]}" test/integration/releases
 }
 
 night_interop() {
   install_peers
-  part 'interoperation' node scripts/run-processes.mjs 2 "$FILE_MINUTES" test/integration/interop
+  part 'interoperation' "${tests[@]}" test/integration/interop test/integration/differential
 }
 
 night_third-party() {
   install_peers
-  part 'third-party suites' node scripts/run-processes.mjs 2 "$FILE_MINUTES" \
-    test/integration/third-party
+  part 'third-party suites' "${tests[@]}" test/integration/third-party
+}
+
+night_applications() {
+  part 'install applications' bash test/system/applications/install.sh
+  part 'applications' "${tests[@]}" --jobs 1 test/system/applications
 }
 
 night_mixed-recipes() {
@@ -97,8 +105,7 @@ night_large-trees() {
 }
 
 night_backups() {
-  part 'model of the archive' env ZABRA_SEEDS=500 \
-    node scripts/run-tests.mjs test/slow/backups test/dist/slow/backups 1 "$FILE_MINUTES"
+  part 'model of the archive' env ZABRA_SEEDS=500 "${tests[@]}" test/slow/backups
   part 'large imports' node test/dist/slow/backups/large-import.js
 }
 
@@ -108,23 +115,29 @@ night_differential() {
 
 night_kazoo-handlers() {
   install_peers
-  part 'kazoo over gevent and eventlet' node scripts/run-processes.mjs 1 "$FILE_MINUTES" \
-    test/integration/night
+  part 'kazoo over gevent and eventlet' "${tests[@]}" test/integration/night
 }
 
 night_admission() {
   install_peers
-  part 'admission on Node 24' on_node_24 scripts/run-tests.mjs test/integration/admission \
-    test/dist/integration/admission 1 "$FILE_MINUTES"
+  part 'admission' "${tests[@]}" test/integration/admission
   local server
   for server in apache-3.9.5 apache-3.10.0; do
     part "admission on $server" env ZABRA_ADMISSION_SERVER=$server \
-      node scripts/run-tests.mjs test/integration/admission \
-        test/dist/integration/admission 2 "$FILE_MINUTES"
+      "${tests[@]}" test/integration/admission
   done
 }
 
+night_image-node() {
+  install_peers
+  local on=(bash scripts/on-image-node.sh)
+  part "npm test on the image's Node" "${on[@]}" bash scripts/test.sh
+  part "commands on the image's Node" "${on[@]}" bash scripts/test-commands.sh
+  part "admission on the image's Node" "${on[@]}" "${tests[@]}" test/integration/admission
+}
+
 night_release() {
+  part 'image' env ZABRA_PROBES=10000 bash test/system/image/run.sh
   part 'release' bash test/system/image/release.sh
 }
 
@@ -136,14 +149,7 @@ night_kubernetes() {
 # interop_file NAME VARIABLE=VALUE...
 interop_file() {
   install_peers
-  part "$1 with peers" env "${@:2}" node scripts/run-tests.mjs \
-    "test/integration/interop/$1.test.ts" \
-      "test/dist/integration/interop/$1.test.js" 1 "$FILE_MINUTES"
-}
-
-# install-peers.sh installs it.
-on_node_24() {
-  "${ZABRA_INTEROP_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/zabra/interop}/node-24/bin/node" "$@"
+  part "$1 with peers" env "${@:2}" "${tests[@]}" "test/integration/interop/$1.test.ts"
 }
 
 install_peers() {

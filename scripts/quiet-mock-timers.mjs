@@ -1,5 +1,5 @@
 /**
- * Loaded into each file of tests by test-files.mjs. Node 20 warns that `mock.timers` of its own
+ * Loaded into each file of tests by test-report.mjs. Node 20 warns that `mock.timers` of its own
  * test runner is experimental; later versions do not. Every other warning is printed, and fails
  * .ci/run.
  */

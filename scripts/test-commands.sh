@@ -22,7 +22,5 @@ SUITES=(
 )
 
 part 'build' bash scripts/build.sh
-for folder in "${SUITES[@]}"; do
-  part "${folder#packages/*/src/}" node scripts/run-tests.mjs "$folder" "${folder/\/src//dist}"
-done
+part 'commands' node scripts/run-tests.mjs "${SUITES[@]}"
 parts_end

@@ -1,14 +1,20 @@
 #!/usr/bin/env bash
-# `npm test`: the suites that need only Node, no privileges and, together, at most five CPU minutes.
+# `npm test`: the suites that need only Node, no privileges and, together, at most four CPU minutes.
 # Prints what each part took; ends with "N passed, N failed".
 set -euo pipefail
 cd "$(dirname "$0")/.."
 unset NODE_TEST_CONTEXT
 . scripts/parts.sh
 
-UNIT_SUITES=(
-  packages/protocol/src
-  packages/client/src
+# The longest come first, so that no core is idle at the end.
+SUITES=(
+  test/local/fuzz
+  packages/server/src/io
+  packages/server/src/peer
+  packages/server/src/tree
+  test/local/tidy
+  packages/server/src/ops
+  packages/server/src/log
   packages/server/src/admin
   packages/server/src/cli/check
   packages/server/src/cli/container/image
@@ -19,31 +25,19 @@ UNIT_SUITES=(
   packages/server/src/cli/top
   packages/server/src/config
   packages/server/src/console
-  packages/server/src/io
-  packages/server/src/log
-  packages/server/src/ops
-  packages/server/src/peer
   packages/server/src/remote
   packages/server/src/testing
-  packages/server/src/tree
   packages/server/src/zab
-)
-SYSTEM_SUITES=(
+  packages/client/src
+  packages/protocol/src
   test/local/contracts
   test/local/exports
-  test/local/fuzz
   test/local/manifests
   test/local/scenarios
-  test/local/tidy
+  bench
 )
 
 part 'build' bash scripts/build.sh
-for folder in "${UNIT_SUITES[@]}"; do
-  part "${folder#packages/*/src/}" node scripts/run-tests.mjs "$folder" "${folder/\/src//dist}"
-done
-for folder in "${SYSTEM_SUITES[@]}"; do
-  part "$folder" node scripts/run-tests.mjs "$folder" "test/dist/${folder#test/}" 1
-done
-part 'bench' node scripts/run-tests.mjs bench bench/dist/bench
-part 'simulation, 4 seeds' bash scripts/simulation.sh 1 4
+part 'tests' node scripts/run-tests.mjs "${SUITES[@]}"
+part 'simulation, 2 seeds' bash scripts/simulation.sh 1 2
 parts_end

@@ -1,5 +1,5 @@
 /**
- * Loaded into each test file by test-files.mjs. At exit, reports the elapsed time and the CPU time
+ * Loaded into each test file by test-report.mjs. At exit, reports the elapsed time and the CPU time
  * of the process and the children that it waited for. On a shared machine, only CPU time is
  * comparable between runs.
  */

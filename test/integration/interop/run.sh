@@ -8,6 +8,6 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 
 part 'peers' bash test/integration/interop/install-peers.sh
 part 'build' bash scripts/build.sh
-part 'suites' node scripts/run-processes.mjs 2 15 test/integration/third-party \
+part 'suites' node scripts/run-tests.mjs --jobs 2 --minutes 15 test/integration/third-party \
   test/integration/interop test/integration/differential
 parts_end

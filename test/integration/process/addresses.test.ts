@@ -10,6 +10,7 @@ import { connect } from '@zabra/client';
 import { TestEnsemble } from './ensemble.ts';
 import { askWord } from './four-letter-word.ts';
 import { readQuorum } from './health.ts';
+import { oneIn } from './sampled.ts';
 import { namedBy, writeNames } from './test-names.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -119,7 +120,7 @@ describe('a leader whose name the others cannot resolve', { concurrency: 1 }, ()
 
 describe('members without DNS', { concurrency: 1 }, () => {
   const outages = { fails: { '*': 'failing' }, hangs: { '*': 'silent' }, 'knows no name': {} };
-  for (const [what, outage] of Object.entries(outages)) {
+  for (const [what, outage] of oneIn(3, Object.entries(outages))) {
     it(`elect a new leader while it ${what}`, async () => {
       const hostsOf = (sid: number) => [`member-${sid}.test`];
       await TestEnsemble.run({ kinds: ZABRA, hostsOf }, async (ensemble) => {

@@ -56,23 +56,14 @@ async function epochsOf({ healthPorts }: TestEnsemble): Promise<number[]> {
 }
 
 describe('an ensemble of three processes', { concurrency: 1 }, () => {
-  it('starts a new history at zxid 0x100000001', async () => {
-    await withEnsemble(async (ensemble) => {
-      await withClient(ensemble.connectString, async (client) => {
-        const { stat } = await client.create2('/hello', 'world');
-        assert.equal(stat.czxid, 0x1_0000_0002n);
-      });
-      await waitUntilEqual(ensemble);
-    });
-  });
-
-  it('keeps values and zxids when all three are killed and started again', async () => {
+  it('starts at zxid 0x100000001, and keeps values and zxids when all are killed', async () => {
     await withEnsemble(async (ensemble) => {
       const before = await withClient(ensemble.connectString, async (client) => {
         await client.create('/hello', 'world');
         for (let index = 0; index < 50; index++) await client.setData('/hello', `world ${index}`);
         return await client.getData('/hello');
       });
+      assert.equal(before.stat.czxid, 0x1_0000_0002n);
       await Promise.all(ensemble.servers.map((server) => server.end('SIGKILL')));
       await ensemble.start();
       const after = await withClient(ensemble.connectString, (client) => client.getData('/hello'));
@@ -203,7 +194,8 @@ describe('a member that was offline', { concurrency: 1 }, () => {
         await client.create('/many');
         await follower.end('SIGKILL');
         // Write more than the committed log holds, to force a snapshot sync.
-        for (let index = 0; index < 700; index++) await client.create(`/many/n-${index}`, 'x');
+        const names = Array.from({ length: 700 }, (_, index) => `/many/n-${index}`);
+        await Promise.all(names.map((name) => client.create(name, 'x')));
         follower.start();
         await follower.waitUntilServing();
         await waitUntilEqual(ensemble);

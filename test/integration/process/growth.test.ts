@@ -12,6 +12,7 @@ import { connect } from '@zabra/client';
 import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { TestEnsemble } from './ensemble.ts';
 import { dataOf, recover } from './recover-command.ts';
+import { oneIn } from './sampled.ts';
 import { ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -20,7 +21,7 @@ const OPTIONS = { kinds: ['zabra', 'zabra', 'zabra'] as const, tickTimeMs: 500, 
 
 describe('one server with data and two new ones', { concurrency: 1 }, () => {
   const orders: readonly (readonly number[][])[] = [[[2, 3], [1]], [[1], [2, 3]], [[1, 2, 3]]];
-  for (const order of orders) {
+  for (const order of oneIn(orders.length, orders)) {
     it(`serve the data when they start as ${order.join(', then ')}`, async () => {
       await TestEnsemble.run(OPTIONS, async ({ servers }) => {
         await writeAlone(servers[0] as ServerProcess, '/old');

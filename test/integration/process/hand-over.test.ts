@@ -12,6 +12,7 @@ import { askWord } from './four-letter-word.ts';
 import { waitForLine } from './quorum-security.test-kit.ts';
 import { zabra } from './recover-command.ts';
 import { runningMs } from './running-clock.ts';
+import { oneIn } from './sampled.ts';
 import type { ServerProcess } from './server-process.ts';
 import { UnbrokenWriter } from './unbroken-writer.ts';
 import { waitFor } from './wait-for.ts';
@@ -179,7 +180,7 @@ const WAYS: readonly Way[] = [
 ];
 
 describe('leadership moves among three servers that keep running', { concurrency: 1 }, () => {
-  for (const { name, act, isToFollower } of WAYS) {
+  for (const { name, act, isToFollower } of oneIn(WAYS.length, WAYS)) {
     it(`by ${name}, and no client notices`, async () => {
       await underLoad(async (scene) => {
         const { leader, followers, guest } = scene;

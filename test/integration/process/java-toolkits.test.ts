@@ -9,11 +9,12 @@ import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { classPathOf, ROOT } from './server-process.ts';
+import { oneIn } from './sampled.ts';
+import { classPathOf, ROOT, SHORT_LIVED_JVM } from './server-process.ts';
 
-const JAVA = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', classPathOf('apache-3.9.5')];
+const JAVA = [...SHORT_LIVED_JVM, '-cp', classPathOf('apache-3.9.5')];
 const SERVER = 'org.apache.zookeeper.server';
-const HISTORIES = ['gzip', 'extended', 'live-sessions-snapshot', 'quorum-single'];
+const HISTORIES = oneIn(4, ['gzip', 'extended', 'live-sessions-snapshot', 'quorum-single']);
 
 const directory = mkdtempSync(join(tmpdir(), 'zabra-toolkits-'));
 cpSync(join(ROOT, 'test/golden/apache-3.8.0'), directory, { recursive: true });

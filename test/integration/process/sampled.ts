@@ -1,8 +1,18 @@
-/** Halves a slow table of cases in CI. `npm run night -- interop` runs all of them. */
+/**
+ * Chooses the rows of a slow table that CI runs. `.ci/run` derives ZABRA_SAMPLE_SEED from the
+ * commit. Without that variable, as at night, all rows run.
+ */
 
-/** Every other row if ZABRA_SAMPLE_SEED is set, which `.ci/run` derives from the commit. */
+const SEED = process.env['ZABRA_SAMPLE_SEED'];
+
+export const IS_SAMPLED = SEED !== undefined;
+
+/** One row in every `period`. Any `period` consecutive seeds cover all rows. */
+export function oneIn<Row>(period: number, rows: readonly Row[], offset = 0): readonly Row[] {
+  return rows.filter((_, index) => !IS_SAMPLED || (index + offset + Number(SEED)) % period === 0);
+}
+
+/** Every other row. */
 export function sampled<Row>(rows: readonly Row[], offset = 0): readonly Row[] {
-  const seed = process.env['ZABRA_SAMPLE_SEED'];
-  if (seed === undefined) return rows;
-  return rows.filter((_, index) => (index + offset + Number(seed)) % 2 === 0);
+  return oneIn(2, rows, offset);
 }

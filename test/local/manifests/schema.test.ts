@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { ROOT } from '../../integration/process/server-process.ts';
 import { type KubernetesObject, ManifestSet } from './manifest-set.ts';
@@ -47,17 +47,20 @@ function constant(object: KubernetesObject, index: number): string {
   );
 }
 
-/** The compiler's errors for these objects; empty if they are valid. */
-function evaluate(objects: readonly KubernetesObject[]): string {
+/** The compiler's errors, each with the name of its set of objects; empty if all are valid. */
+function evaluate(sets: ReadonlyMap<string, readonly KubernetesObject[]>): string {
   // Use a directory inside the checkout, so that imports of the models resolve.
   const base = join(ROOT, 'test/dist/local/manifests');
   mkdirSync(base, { recursive: true });
   const directory = mkdtempSync(join(base, 'typed-'));
-  const file = join(directory, 'objects.ts');
-  writeFileSync(file, objects.map(constant).join(''));
+  const files = [...sets].map(([name, objects]) => {
+    const file = join(directory, `${name}.ts`);
+    writeFileSync(file, objects.map(constant).join(''));
+    return file;
+  });
   try {
     const compiler = join(ROOT, 'node_modules/.bin/tsc');
-    execFileSync(compiler, [...FLAGS, file], { encoding: 'utf8', stdio: 'pipe' });
+    execFileSync(compiler, [...FLAGS, ...files], { encoding: 'utf8', stdio: 'pipe' });
     return '';
   } catch (error) {
     return String((error as { stdout?: string }).stdout);
@@ -67,19 +70,19 @@ function evaluate(objects: readonly KubernetesObject[]): string {
 }
 
 describe('manifests under the schemas of Kubernetes', () => {
-  const files = [TUTORIAL, ...RENDERINGS.map(goldenFile)];
-  for (const file of files) {
-    it(`are valid: ${file.slice(ROOT.length + 1)}`, () => {
-      assert.equal(evaluate(new ManifestSet(file).objects), '');
-    });
-  }
+  it('are valid', () => {
+    const files = [TUTORIAL, ...RENDERINGS.map(goldenFile)];
+    const sets = files.map((file) => [basename(file), new ManifestSet(file).objects] as const);
+    assert.equal(new Map(sets).size, files.length);
+    assert.equal(evaluate(new Map(sets)), '');
+  });
 
   it('are rejected if they are invalid', () => {
     const [first] = new ManifestSet(TUTORIAL).objects;
     assert.ok(first !== undefined);
     const misspelt = { ...first, spec: { clusterIp: 'None', ports: [{ port: '2888' }] } };
     assert.match(
-      evaluate([misspelt]),
+      evaluate(new Map([['misspelt', [misspelt]]])),
       /clusterIp.*does not exist|Type 'string' is not assignable/s,
     );
   });

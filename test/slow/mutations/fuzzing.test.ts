@@ -18,6 +18,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
+import { oneIn } from '../../integration/process/sampled.ts';
 import { ROOT } from '../../integration/process/server-process.ts';
 import { type Edit, MUTATIONS } from '../../local/fuzz/mutations.ts';
 
@@ -86,7 +87,7 @@ describe('fuzzing a server with an injected bug', () => {
     }
   });
 
-  for (const mutation of MUTATIONS) {
+  for (const mutation of oneIn(4, MUTATIONS)) {
     it(`detects the broken rule: ${mutation.rule}`, () => {
       const root = copyOfBuild();
       try {

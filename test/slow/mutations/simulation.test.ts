@@ -11,6 +11,7 @@ import path from 'node:path';
 import { describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { MUTATIONS, type Mutation, SEEDS_QUICK } from '#server/sim/mutations.test-kit.js';
+import { oneIn } from '../../integration/process/sampled.ts';
 import { ROOT } from '../../integration/process/server-process.ts';
 
 const DIST = path.join(ROOT, 'packages/server/dist');
@@ -61,7 +62,7 @@ const isNight = process.env['ZABRA_NIGHT'] === '1';
 const wanted = MUTATIONS.filter(({ seeds }) => isNight || seeds <= SEEDS_QUICK);
 
 describe('simulate, with an injected bug', () => {
-  for (const mutation of wanted) {
+  for (const mutation of oneIn(4, wanted)) {
     it(`detects the broken rule: ${mutation.rule}`, () => {
       const root = mutatedCopy(mutation);
       try {
