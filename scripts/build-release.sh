@@ -22,6 +22,8 @@ build() {
     cd "$work/tree"
     npm ci --ignore-scripts --no-audit --no-fund
     npx --no-install tsc -b
+    # The console's page, since release 0.3.0.
+    if [ -f scripts/build-page.mjs ]; then node scripts/build-page.mjs; fi
   ) >&2
   mv "$work/tree" "$release"
 }

@@ -11,6 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
+import { orElse } from '#server/config/attempt.js';
 import { CACHE, ROOT, rootOf } from '../process/server-process.ts';
 import { oneIn, someReleases } from './sample.ts';
 
@@ -59,11 +60,14 @@ for (const release of someReleases(2)) {
     }
     const hasEffect = (chart: string) => {
       const usual = render(chart, FEATURES);
+      assert.equal(render(chart, FEATURES), usual, 'every value would seem to have an effect');
       return (change: string) => render(chart, [...FEATURES, change]) !== usual;
     };
     const changes = changesOf(parse(readFileSync(join(old, 'values.yaml'), 'utf8')), []);
     const chosen = oneIn(CHANGES_PERIOD, changes);
-    const effective = chosen.filter(hasEffect(old));
+    const hadEffect = hasEffect(old);
+    // The release's own chart refuses some changed values.
+    const effective = chosen.filter((change) => orElse(false, () => hadEffect(change)));
     assert.ok(
       effective.length > chosen.length / 4,
       `only ${effective.length} values had an effect`,
@@ -81,7 +85,9 @@ function render(chart: string, sets: readonly string[]): string {
     '1.30.0',
     ...sets.flatMap((set) => ['--set', set]),
   ];
-  return execFileSync(HELM, args, { encoding: 'utf8', stdio: 'pipe' });
+  const text = execFileSync(HELM, args, { encoding: 'utf8', stdio: 'pipe' });
+  // Generated passwords differ each time.
+  return text.replaceAll(/(password: )"[\w+/=]+"/g, '$1""');
 }
 
 function immutableFields(text: string): ReadonlyMap<string, unknown> {

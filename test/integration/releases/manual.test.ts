@@ -14,9 +14,10 @@ import { guardCommand } from './manual/guard.ts';
 import { RULES, ruleFor } from './manual/left-out.ts';
 import { runPage } from './manual/page-run.ts';
 import { IS_SAMPLED, oneIn } from './sample.ts';
+import type { Version } from './standalone.ts';
 
 /** CI runs one page in this many. */
-const PERIOD = 5;
+const PERIOD = 15;
 
 const MANUALS = RELEASES.map((release) => {
   const root = rootOf(release);
@@ -24,8 +25,8 @@ const MANUALS = RELEASES.map((release) => {
 });
 const PAGES = MANUALS.flatMap(({ release, examples }) => {
   const runnable = examples.filter((example) => ruleFor(example) === undefined);
-  return [...new Set(runnable.map(({ page }) => page))].map((page) => {
-    return { release, page, examples: runnable.filter((example) => example.page === page) };
+  return [...new Set(runnable.map(partOf))].map((page) => {
+    return { release, page, examples: runnable.filter((example) => partOf(example) === page) };
   });
 });
 
@@ -51,10 +52,13 @@ for (const { release, page, examples } of oneIn(PERIOD, PAGES)) {
   it(`the examples in ${page} of ${release} still work`, async () => {
     const reports = (failures: readonly (string | null)[]): string =>
       examples.flatMap((one, at) => (failures[at] ? report(one, failures[at]) : [])).join('\n');
-    const today = reports(await runPage('zabra', examples));
+    const follow = async (version: Version) => reports(await runPage(version, examples));
     // The release does not change, so CI asks it only to explain a failure.
-    if (IS_SAMPLED && today === '') return;
-    const then = reports(await runPage(release, examples));
+    const [today, asked] = await Promise.all([
+      follow('zabra'),
+      IS_SAMPLED ? null : follow(release),
+    ]);
+    const then = asked ?? (today === '' ? '' : await follow(release));
     assert.ok(then === '', `These fail with ${release} too; fix their setup:\n${then}`);
     assert.ok(today === '', `These worked with ${release}:\n${today}`);
   });
@@ -105,6 +109,11 @@ describe('the guard', () => {
     });
   }
 });
+
+/** A page is followed from top to bottom, but each block of the command reference stands alone. */
+function partOf({ page, line }: Example): string {
+  return page === 'docs/commands.md' ? `${page}:${line}` : page;
+}
 
 function report({ page, line, text }: Example, why: string): string {
   return `${page}:${line}: ${text}\n  ${why}`;

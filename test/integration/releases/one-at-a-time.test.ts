@@ -6,10 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { freePorts } from '#server/host/free-ports.test-kit.js';
+import { RELEASES } from '../process/releases.ts';
 import { type ServerKind, ServerProcess } from '../process/server-process.ts';
-import { someReleases } from './sample.ts';
+import { oneIn } from './sample.ts';
 
-const PAIRS: readonly (readonly [ServerKind, ServerKind])[] = someReleases(1).flatMap(
+const PAIRS: readonly (readonly [ServerKind, ServerKind])[] = RELEASES.flatMap(
   (release) =>
     [
       ['zabra', release],
@@ -18,7 +19,7 @@ const PAIRS: readonly (readonly [ServerKind, ServerKind])[] = someReleases(1).fl
 );
 
 describe('a data directory', () => {
-  for (const [first, second] of PAIRS) {
+  for (const [first, second] of oneIn(PAIRS.length, PAIRS)) {
     it(`of ${first} is refused by ${second}, and is free after a kill`, async () => {
       const root = mkdtempSync(join(tmpdir(), 'zabra-one-'));
       const ports = await freePorts(2);

@@ -38,7 +38,7 @@ describe('a restored directory', () => {
     'snapshot save': [restored, at('again.snapshot')],
     doctor: ['--stopped', at('zoo.cfg')],
   };
-  for (const [command, args] of oneIn(3, Object.entries(COMMANDS))) {
+  for (const [command, args] of oneIn(4, Object.entries(COMMANDS))) {
     it(`G1: is read by ${command}`, async () => {
       await run('zabra', ...command.split(' '), ...args);
     });

@@ -32,16 +32,12 @@ const DATA: readonly (string | Uint8Array | null)[] = [
   Uint8Array.of(0, 255, 10),
 ];
 
-/** What a release stored is always read. Only the rollbacks are sampled. */
-const CHOSEN = [
-  ...DIRECTIONS.filter(([, reader]) => reader === 'zabra'),
-  ...oneIn(
-    RELEASES.length - 1,
-    DIRECTIONS.filter(([writer]) => writer === 'zabra'),
-  ),
-];
+const CHOSEN = oneIn(DIRECTIONS.length, DIRECTIONS);
 
-for (const [writer, reader] of CHOSEN) {
+for (const direction of DIRECTIONS) {
+  const [writer, reader] = direction;
+  // What a release stored is always read. Only the rollbacks are sampled.
+  if (reader !== 'zabra' && !CHOSEN.includes(direction)) continue;
   describe(`written by ${writer}, read by ${reader}`, () => {
     let server: Standalone;
     let zk: ZooKeeperClient;
@@ -62,18 +58,21 @@ for (const [writer, reader] of CHOSEN) {
       await server[Symbol.asyncDispose]();
     });
 
-    it('a backup is verified and restored with every znode, ACL and stat', async () => {
-      const backup = join(server.directory, 'backup');
-      await run(writer, 'snapshot', 'save', server.address, backup);
-      await run(reader, 'snapshot', 'verify', backup);
-      await using restored = await Standalone.prepare(reader);
-      await run(reader, 'snapshot', 'restore', backup, join(restored.directory, 'data'));
-      await restored.start();
-      assert.equal(
-        await contentsAt(`${restored.address}/app`),
-        await contentsAt(`${server.address}/app`),
-      );
-    });
+    // `backups.test.ts` always reads the recorded backups.
+    if (CHOSEN.includes(direction)) {
+      it('a backup is verified and restored with every znode, ACL and stat', async () => {
+        const backup = join(server.directory, 'backup');
+        await run(writer, 'snapshot', 'save', server.address, backup);
+        await run(reader, 'snapshot', 'verify', backup);
+        await using restored = await Standalone.prepare(reader);
+        await run(reader, 'snapshot', 'restore', backup, join(restored.directory, 'data'));
+        await restored.start();
+        assert.equal(
+          await contentsAt(`${restored.address}/app`),
+          await contentsAt(`${server.address}/app`),
+        );
+      });
+    }
 
     it('a YAML export is imported with the same data and ACLs', async () => {
       const file = join(server.directory, 'app.yaml');

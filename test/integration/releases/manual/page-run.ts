@@ -27,7 +27,9 @@ import { ShellProcess } from './shell-process.ts';
 import { HOST, Site } from './site.ts';
 import { substitute, substituteInput } from './substitution.ts';
 
-const NEEDS_THREE = /hand-over|recover|reconfig|127\.0\.0\.1:2182 /;
+/** One changes the members that the others assume, and one is for a server without peers. */
+const NEEDS_OWN_SITE = /reconfig|recover --merge zoo/;
+const NEEDS_THREE = /hand-over|recover (?!--merge zoo)|reconfig|127\.0\.0\.1:2182 /;
 const NEEDS_SERVERS = /:2[12]8\d|:3181|\$ENSEMBLE|zabra (?:word|top|status)|\.sh"? (?:status|stop)/;
 const NEEDS_DATA = /doctor|\/var\/lib\/zookeeper /;
 const NEEDS_ALL_STOPPED = /zabra recover/;
@@ -41,11 +43,14 @@ export async function runPage(
   version: Version,
   examples: readonly Example[],
 ): Promise<readonly (string | null)[]> {
-  // The examples after a change of the members assume the original ensemble again.
-  const count = examples.findIndex(({ text, input }) => /reconfig/.test(text + input)) + 1;
-  if (count === 0 || count === examples.length) return await runOnOneSite(version, examples);
-  const first = await runOnOneSite(version, examples.slice(0, count));
-  return [...first, ...(await runPage(version, examples.slice(count)))];
+  const apart = examples.filter(({ text, input }) => NEEDS_OWN_SITE.test(text + input));
+  const groups = [examples.filter((one) => !apart.includes(one)), ...apart.map((one) => [one])];
+  const failures = new Map<Example, string | null>();
+  for (const group of groups.filter(({ length }) => length > 0)) {
+    const found = await runOnOneSite(version, group);
+    for (const [index, one] of group.entries()) failures.set(one, found[index] ?? null);
+  }
+  return examples.map((one) => failures.get(one) ?? null);
 }
 
 async function runOnOneSite(version: Version, examples: readonly Example[]) {
