@@ -13,7 +13,8 @@ import { test } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
 import { orElse } from '#server/config/attempt.js';
 import { CACHE, ROOT, rootOf } from '../process/server-process.ts';
-import { oneIn, someReleases } from './sample.ts';
+import { oneIn } from '../process/sampled.ts';
+import { someReleases } from './sample.ts';
 
 const HELM = join(CACHE, 'helm-v3.22.0/helm');
 const CHART = 'deploy/helm/zookeeper';

@@ -16,7 +16,8 @@ import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { programIn } from '../process/releases.ts';
 import { ROOT } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
-import { oneIn, someReleases } from './sample.ts';
+import { oneIn } from '../process/sampled.ts';
+import { someReleases } from './sample.ts';
 import { moduleOf, Standalone } from './standalone.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'zabra-configurations-'));

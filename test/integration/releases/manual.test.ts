@@ -13,7 +13,7 @@ import { type Example, examplesOf, pagesOf } from './manual/examples.ts';
 import { guardCommand } from './manual/guard.ts';
 import { RULES, ruleFor } from './manual/left-out.ts';
 import { runPage } from './manual/page-run.ts';
-import { IS_SAMPLED, oneIn } from './sample.ts';
+import { IS_SAMPLED, oneIn } from '../process/sampled.ts';
 import type { Version } from './standalone.ts';
 
 /** CI runs one page in this many. */

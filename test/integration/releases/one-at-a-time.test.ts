@@ -8,7 +8,7 @@ import { describe, it } from 'node:test';
 import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { RELEASES } from '../process/releases.ts';
 import { type ServerKind, ServerProcess } from '../process/server-process.ts';
-import { oneIn } from './sample.ts';
+import { oneIn } from '../process/sampled.ts';
 
 const PAIRS: readonly (readonly [ServerKind, ServerKind])[] = RELEASES.flatMap(
   (release) =>

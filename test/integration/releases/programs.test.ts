@@ -9,7 +9,7 @@ import type * as program from '#server/cli/program.js';
 import { RELEASES, type Release } from '../process/releases.ts';
 import { ROOT, rootOf } from '../process/server-process.ts';
 import { run } from './command.ts';
-import { IS_SAMPLED } from './sample.ts';
+import { IS_SAMPLED } from '../process/sampled.ts';
 import { moduleOf, type Version } from './standalone.ts';
 
 type Exports = Readonly<Record<string, string | { readonly default: string }>>;

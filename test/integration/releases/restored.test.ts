@@ -9,7 +9,7 @@ import { replayHistory } from '#server/offline/backup/log-replay.js';
 import { loadBackup } from '#server/offline/backup/backup.js';
 import { run } from './command.ts';
 import { KeptBackups, SUBTREE } from './kept-backups.ts';
-import { oneIn } from './sample.ts';
+import { oneIn } from '../process/sampled.ts';
 import { Standalone } from './standalone.ts';
 
 const LATEST = { moment: null };

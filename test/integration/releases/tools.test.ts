@@ -13,7 +13,7 @@ import { RELEASES } from '../process/releases.ts';
 import { waitFor } from '../process/wait-for.ts';
 import { DEADLINE_MS, run } from './command.ts';
 import { contentsAt } from './contents.ts';
-import { oneIn } from './sample.ts';
+import { oneIn } from '../process/sampled.ts';
 import { clientOf, Standalone, type Version } from './standalone.ts';
 
 /** Release 0.1.0 had neither these tools nor recipes. */

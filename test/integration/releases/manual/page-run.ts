@@ -18,7 +18,7 @@ import { dirname, join } from 'node:path';
 import { askSrvr } from '../../process/four-letter-word.ts';
 import { waitFor } from '../../process/wait-for.ts';
 import { DEADLINE_MS } from '../command.ts';
-import { IS_SAMPLED } from '../sample.ts';
+import { IS_SAMPLED } from '../../process/sampled.ts';
 import type { Version } from '../standalone.ts';
 import { type Example, isAssignment } from './examples.ts';
 import { guardCommand, guardProgram, type Owned } from './guard.ts';
