@@ -155,17 +155,40 @@ describe('G4: a snapshot that is sent to every member', () => {
     });
   }
 
-  it('reaches a member that was down, which keeps its files', () => {
+  it('waits for a voter that is down, and is restored once that has it too', () => {
     const [drill, snapshot] = withSnapshot();
     drill.server(1).kill();
     drill.run(1000);
-    assert.equal(restoreAll(drill, [2, 3], snapshot), 'restored');
-    assert.ok(drill.write(2, 3, '/after'));
-    drill.server(3).kill();
+    assert.equal(restoreAll(drill, [2, 3], snapshot), 'conflict 1');
     drill.start(1);
+    assert.equal(contents(drill), 'early late');
+    assert.equal(restore(drill, 1, snapshot), 'restored');
     assert.equal(contents(drill), 'early');
-    assert.ok(hasFiles(drill, 1, 'zabra.kept.'));
   });
+
+  for (const survivor of [1, 2, 3]) {
+    it(`is never undone by server ${survivor}, which alone remembers an earlier restore`, () => {
+      const [drill, snapshot] = withSnapshot();
+      assert.equal(restoreAll(drill, [1, 2, 3], snapshot), 'restored');
+      cutAllPower(drill);
+      drill.settle();
+      assert.ok(drill.write(1, 1, '/late'));
+      drill.settle();
+      const wiped = [1, 2, 3].filter((sid) => sid !== survivor);
+      for (const server of drill.ensemble.servers) server.cutPower();
+      for (const sid of wiped) drill.wipe(sid);
+      drill.start(...wiped);
+      drill.settle();
+      const early = restoreAll(drill, wiped, snapshot);
+      drill.start(survivor);
+      drill.run(5000);
+      cutAllPower(drill);
+      assert.deepEqual([early, contents(drill)], [`conflict ${survivor}`, 'early late']);
+      assert.equal(restoreAll(drill, [1, 2, 3], snapshot), 'restored');
+      cutAllPower(drill);
+      assert.equal(contents(drill), 'early');
+    });
+  }
 });
 
 describe('G4: the data stays unchanged', () => {
@@ -208,11 +231,11 @@ describe('G4: the data stays unchanged', () => {
     assert.equal(contents(drill), 'early late');
   });
 
-  it('if the other offers are too old, or are no quorum', () => {
+  it('if the other offers are too old', () => {
     const offers = new RestoreOffers();
     const learners = [{ sid: 2, isForwarded: true, has: () => true }];
-    const electorate = { leaderSid: 1, verifier: majorityOf([1, 2, 3]), learners };
-    assert.deepEqual(offers.onOffer(1, 'a', 0, { ...electorate, learners: [] }).waiting, [2, 3]);
+    const electorate = { leaderSid: 1, verifier: majorityOf([1, 2]), learners };
+    assert.deepEqual(offers.onOffer(1, 'a', 0, electorate).waiting, [2]);
     assert.deepEqual(offers.onOffer(2, 'a', OFFER_MS_MAX + 1, electorate).waiting, [1]);
     assert.deepEqual(offers.onOffer(1, 'a', OFFER_MS_MAX + 2, electorate).waiting, []);
   });

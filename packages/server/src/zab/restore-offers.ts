@@ -3,8 +3,11 @@
  * that receives a snapshot from the operator offers its fingerprint to the leader, which answers
  * with a tally. The offers last for one term of leadership.
  *
+ * A quorum is not enough. After a lost quorum, the voters that were wiped have forgotten the old
+ * epochs, so one that stayed away could return with a higher epoch and win the next election.
+ *
  *   RESTORE_OFFER = string fingerprint
- *   RESTORE_TALLY = list waiting, list differing, list unsupported
+ *   RESTORE_TALLY = list waiting, list differing, list absent, list unsupported
  *   list          = int count, count * int sid
  *
  * The zxid field of both packets holds a number that matches a tally to its offer.
@@ -25,6 +28,8 @@ export interface RestoreTally {
   readonly waiting: readonly number[];
   /** Those of `waiting` that have offered another one. */
   readonly differing: readonly number[];
+  /** Those of `waiting` that are not connected, and so cannot receive it. */
+  readonly absent: readonly number[];
   /** The learners whose version cannot take part in a restore. */
   readonly unsupported: readonly number[];
 }
@@ -60,18 +65,17 @@ export class RestoreOffers {
       .filter(({ isForwarded }) => isForwarded)
       .filter((one) => !one.has(verifier.isVoter(one.sid) ? Since.RESTORE : Since.HAND_OVER))
       .map(({ sid }) => sid);
-    if (unsupported.length > 0) return { waiting: [], differing: [], unsupported };
+    if (unsupported.length > 0) return { waiting: [], differing: [], absent: [], unsupported };
     const offers = this.#bySid;
     for (const [sid, { atMs }] of offers) if (nowMs - atMs > OFFER_MS_MAX) offers.delete(sid);
     offers.set(from, { fingerprint, atMs: nowMs });
     const agrees = (sid: number): boolean => offers.get(sid)?.fingerprint === fingerprint;
-    const isAwaited = (sid: number): boolean =>
-      sid === leaderSid || offers.has(sid) || learners.some((one) => one.sid === sid);
-    const others = verifier.voters.filter((sid) => decidesRestore(verifier, sid) && !agrees(sid));
-    const awaited = others.filter(isAwaited);
-    const waiting = awaited.length > 0 || verifier.isQuorum(agrees) ? awaited : others;
+    const waiting = verifier.voters.filter((sid) => decidesRestore(verifier, sid) && !agrees(sid));
     if (waiting.length === 0) offers.clear();
-    return { waiting, differing: waiting.filter((sid) => offers.has(sid)), unsupported };
+    const differing = waiting.filter((sid) => offers.has(sid));
+    const connected = [leaderSid, ...learners.map(({ sid }) => sid)];
+    const absent = waiting.filter((sid) => !connected.includes(sid));
+    return { waiting, differing, absent, unsupported };
   }
 }
 
@@ -88,9 +92,9 @@ export function decodeOffer(packet: Packet): string | null {
   return r.failed ? null : fingerprint;
 }
 
-export function encodeTally({ waiting, differing, unsupported }: RestoreTally): Uint8Array {
+export function encodeTally({ waiting, differing, absent, unsupported }: RestoreTally): Uint8Array {
   const w = new JuteWriter();
-  for (const sids of [waiting, differing, unsupported]) {
+  for (const sids of [waiting, differing, absent, unsupported]) {
     w.int(sids.length);
     for (const sid of sids) w.int(sid);
   }
@@ -101,6 +105,6 @@ export function encodeTally({ waiting, differing, unsupported }: RestoreTally): 
 export function decodeTally(packet: Packet): RestoreTally | null {
   const r = readData(new JuteReader(), packet);
   const list = (): number[] => Array.from({ length: r.count(SID_BYTES) }, () => r.int());
-  const tally = { waiting: list(), differing: list(), unsupported: list() };
+  const tally = { waiting: list(), differing: list(), absent: list(), unsupported: list() };
   return r.failed ? null : tally;
 }

@@ -15,7 +15,7 @@ export interface RestoreUpload {
 export interface RestoreResult {
   /**
    * - `waiting`: nothing has changed, because other voters have not received the snapshot yet.
-   * - `conflict`: as `waiting`, but some of them have received a different snapshot.
+   * - `conflict`: as `waiting`, but some of them are down or have received a different snapshot.
    * - `skipped`: this member has no vote, and gets the restored data from its leader.
    */
   readonly state: 'restored' | 'waiting' | 'conflict' | 'skipped' | 'failed';

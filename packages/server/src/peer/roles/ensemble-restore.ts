@@ -3,7 +3,7 @@
  * replaces only its own data. The restore has these stages:
  *
  * 1. `offered`: the member reports the snapshot to the leader. It discards the snapshot, unless all
- *    other connected voters have already received the same one.
+ *    other voters have already received the same one.
  * 2. `rising`: it takes over leadership, in an epoch above any that the snapshot's clients saw.
  * 3. `switching`: it ends its term with a leadership transfer to itself.
  * 4. `naming`, `installing`: between the two terms, it stores a new history ID, and then installs
@@ -202,15 +202,19 @@ export class EnsembleRestore {
     return headroom.disk.whyNoSnapshot(sizeBytes, 'repair');
   }
 
-  #onTally(attempt: Attempt, { waiting, differing, unsupported }: RestoreTally): void {
+  #onTally(attempt: Attempt, { waiting, differing, absent, unsupported }: RestoreTally): void {
     if (unsupported.length > 0) {
       this.#fail(
         `${servers(unsupported)} must first be upgraded to this Zabra version. ${OFFLINE}`,
       );
-    } else if (differing.length > 0) {
+    } else if (differing.length > 0 || absent.length > 0) {
+      const reason =
+        absent.length > 0
+          ? `${servers(absent)} must first join the ensemble, if necessary without data`
+          : `${servers(differing)} received a different one`;
       const error =
-        `Cannot restore the snapshot: ${servers(differing)} received a different one. The data ` +
-        `is unchanged. To restore this snapshot, send it to ${servers(waiting)}`;
+        `Cannot restore the snapshot: ${reason}. The data is unchanged. To restore this ` +
+        `snapshot, send it to ${servers(waiting)}`;
       this.#end({ state: 'conflict', waitingFor: waiting, error });
     } else if (waiting.length > 0) {
       this.#log(`The data is not restored until the snapshot is also sent to ${servers(waiting)}`);
