@@ -22,7 +22,6 @@ import { longestGapMs } from './writer.ts';
 const GAP_MS_MAX = 3000;
 const DEADLINE_MS = 30_000;
 const WRITES = 100;
-const ATTEMPTS = 5;
 /** 128 plus the signal number. */
 const SIGTERM_EXIT = 143;
 const ZXIDS_PER_EPOCH = 1000;
@@ -73,25 +72,6 @@ async function underLoad(
 async function metricsOf(ensemble: TestEnsemble, server: ServerProcess): Promise<string> {
   const port = ensemble.healthPorts[ensemble.servers.indexOf(server)];
   return await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
-}
-
-/**
- * Runs `act` to transfer leadership away from `leader`. A transfer times out after a second, which
- * a machine stall may exceed. The leader then logs this and keeps leading, and `act` is retried.
- */
-async function moveLead({ ensemble, leader }: Scene, act: () => Promise<void>): Promise<void> {
-  const isMoved = async () => (await ensemble.leader()) !== leader;
-  const cancelled = () => leader.log().split(/transfer to server \d+: it timed out/).length;
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    const before = cancelled();
-    const failure = await act().catch((error: unknown) => error);
-    if (failure !== undefined && cancelled() === before) throw failure;
-    await waitFor('the end of the hand-over', DEADLINE_MS, async () => {
-      return cancelled() > before || (await isMoved());
-    });
-    if (await isMoved()) return;
-  }
-  assert.fail(`The leader leads on after ${ATTEMPTS} attempts`);
 }
 
 /** Asserts that another server became leader by a transfer, not by an election. */
@@ -188,7 +168,10 @@ describe('leadership moves among three servers that keep running', { concurrency
         guest.onState((state) => states.push(String(state)));
         // By default the leader picks the up-to-date follower with the highest sid.
         const [first] = followers as [ServerProcess];
-        await moveLead(scene, () => act(leader, first));
+        await act(leader, first);
+        await waitFor('another leader', DEADLINE_MS, async () => {
+          return (await scene.ensemble.leader()) !== leader;
+        });
         const next = await assertHandedOver(scene);
         if (isToFollower) assert.equal(next, first);
         await assertGuestStayed(scene, states);
