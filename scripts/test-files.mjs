@@ -8,6 +8,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
+const LOADER = new URL('load-tests.mjs', import.meta.url).href;
+
 /**
  * These tests use no clock, I/O or global state, so they cannot disturb each other. Loading and
  * optimizing the code costs more than most of them, so each match gets one process.
@@ -57,9 +59,9 @@ export async function withEntryFiles(sources, use) {
   }
   const directory = mkdtempSync(join(tmpdir(), 'zabra-tests-'));
   const entries = [...groups].map(([name, files], index) => {
-    if (files.length === 1) return [files[0], name];
     const entry = join(directory, `${index}.mjs`);
-    writeFileSync(entry, files.map((file) => `import "${pathToFileURL(file)}";\n`).join(''));
+    const urls = JSON.stringify(files.map((file) => pathToFileURL(file)));
+    writeFileSync(entry, `import { load } from '${LOADER}';\nload(${urls});\n`);
     return [entry, name];
   });
   try {

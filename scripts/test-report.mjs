@@ -1,11 +1,13 @@
 /**
  * Runs compiled test files with node:test, and prints failures, slow tests and slow files. A test
- * that is skipped, marked as to do or cancelled counts as failed, so that none is omitted silently.
+ * that is skipped, marked as to do or cancelled counts as failed, and so does a process that runs
+ * no test or exits early, so that none is omitted silently.
  */
 
 import { relative } from 'node:path';
 import process from 'node:process';
 import { run } from 'node:test';
+import { FIRST_MARK, LAST_MARK } from './load-tests.mjs';
 
 /** A test that takes longer than this is reported as slow. */
 const SLOW_SECONDS = 5;
@@ -26,10 +28,15 @@ export async function runAndReport(entries, jobs, minutes) {
   const imports = `--import=${QUIET} --import=${TIMER}`;
   process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} ${imports}`;
   const counts = { passed: 0, failed: 0 };
+  // The runner reports one process after another.
+  let countBefore = 0;
+  let isComplete = false;
+  const unfinished = new Set(entries.keys());
   const fail = ({ name, file = name, line = 0 }, reason) => {
     const place = entries.get(file) ?? relative(process.cwd(), file);
     console.log(`not ok ${entries.get(name) ?? name} (${place}:${line})\n${reason}\n`);
     counts.failed++;
+    unfinished.delete(name);
   };
   const stream = run({
     files: [...entries.keys()],
@@ -41,7 +48,11 @@ export async function runAndReport(entries, jobs, minutes) {
   stream.on('test:pass', (event) => {
     if (event.skip !== undefined || event.todo !== undefined) {
       fail(event, 'it was skipped or marked as to do');
-    } else if (event.details.type !== 'suite') {
+    } else if (event.name === FIRST_MARK) {
+      countBefore = counts.passed + counts.failed;
+    } else if (event.name === LAST_MARK) {
+      isComplete = counts.passed + counts.failed > countBefore;
+    } else if (event.details.type !== 'suite' && !entries.has(event.name)) {
       counts.passed++;
       const seconds = event.details.duration_ms / 1000;
       if (seconds > SLOW_SECONDS) console.log(`slow: ${seconds.toFixed(1)} s  ${event.name}`);
@@ -60,11 +71,15 @@ export async function runAndReport(entries, jobs, minutes) {
   stream.on('test:stdout', ({ file, message }) => {
     const [, seconds, processorSeconds] = (TAKEN.exec(message) ?? []).map(Number);
     process.stdout.write(message.replace(TAKEN, ''));
+    if (seconds === undefined) return;
+    if (isComplete) unfinished.delete(file);
+    isComplete = false;
     if (seconds > SLOW_FILE_SECONDS || processorSeconds > SLOW_FILE_PROCESSOR_SECONDS) {
       console.log(`file: ${seconds} s, ${processorSeconds} s of CPU  ${entries.get(file)}`);
     }
   });
   stream.resume();
   await new Promise((resolve) => stream.once('end', resolve));
+  for (const name of unfinished) fail({ name }, 'it has no test, or did not run to its end');
   return counts;
 }

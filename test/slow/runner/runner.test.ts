@@ -6,9 +6,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { ROOT } from './generated-table.ts';
+import { ROOT } from '../../integration/process/server-process.ts';
 
-/** `bodies` has the test of each file below `test`; null is a source that was not compiled. */
+const testOf = (body = '') => `test('one', (t) => { record(); ${body} });`;
+
+/** `bodies` has the code of each file below `test`; null is a source that was not compiled. */
 function checkoutWith(t: TestContext, bodies: Readonly<Record<string, string | null>>) {
   const cwd = mkdtempSync(join(tmpdir(), 'zabra-runner-'));
   t.after(() => rmSync(cwd, { recursive: true }));
@@ -16,42 +18,55 @@ function checkoutWith(t: TestContext, bodies: Readonly<Record<string, string | n
     mkdirSync(dirname(join(cwd, path)), { recursive: true });
     writeFileSync(join(cwd, path), text);
   };
+  write('package.json', '{ "type": "module" }');
   for (const [name, body] of Object.entries(bodies)) {
     write(`test/${name}.test.ts`, '');
-    const record = `require('node:fs').appendFileSync('ran', '${name} ');`;
-    const compiled = `require('node:test')('${name}', (t) => { ${record} ${body} });`;
+    const compiled = `import { appendFileSync } from 'node:fs';
+      import { test } from 'node:test';
+      const record = () => appendFileSync('ran', '${name} ');
+      ${body}`;
     if (body !== null) write(`test/dist/${name}.test.js`, compiled);
   }
   return (seed: number, ...args: string[]) => {
     write('ran', '');
     const env = { ...process.env, ZABRA_SAMPLE_SEED: String(seed) };
-    const command = [`${ROOT}scripts/run-tests.mjs`, ...args];
+    const command = [join(ROOT, 'scripts/run-tests.mjs'), ...args];
     const { status, stdout } = spawnSync(process.execPath, command, { cwd, env, encoding: 'utf8' });
     const ran = readFileSync(join(cwd, 'ran'), 'utf8').split(' ').filter(Boolean).toSorted();
     return { status, counts: stdout.trimEnd().split('\n').at(-1), ran };
   };
 }
 
-test('a test that fails, is skipped, crashes or is missing fails the run, and runs once', (t) => {
-  const run = checkoutWith(t, {
-    crashes: 'process.exit(3)',
-    fails: 'throw new Error()',
-    missing: null,
-    passes: '',
-    skips: 't.skip()',
-    'local/tidy/fails': 'throw new Error()',
-    'local/tidy/passes': '',
+const LATER = 'await new Promise((resolve) => setTimeout(resolve, 200));';
+const FAILS = testOf('throw new Error()');
+const FAULTY: Readonly<Record<string, string | null>> = {
+  fails: FAILS,
+  'is skipped': testOf('t.skip()'),
+  'fails after an await': `test('early', () => {}); ${LATER} ${FAILS}`,
+  'exits early': testOf('process.exit(0)'),
+  'has no test': 'record()',
+  'was not compiled': null,
+};
+
+for (const [what, body] of Object.entries(FAULTY)) {
+  test(`a file that ${what} fails the run, and is not retried`, (t) => {
+    const { status, ran } = checkoutWith(t, { faulty: body, good: testOf() })(0, 'test');
+    assert.deepEqual([status, ran], [1, body === null ? ['good'] : ['faulty', 'good']]);
   });
-  assert.deepEqual(run(0, 'test'), {
-    status: 1,
-    counts: '2 passed, 5 failed',
-    ran: ['crashes', 'fails', 'local/tidy/fails', 'local/tidy/passes', 'passes', 'skips'],
-  });
+}
+
+test('files that share a process are all counted', (t) => {
+  const bodies = { 'local/tidy/a': testOf(), 'local/tidy/b': LATER + testOf() + FAILS };
+  assert.equal(checkoutWith(t, bodies)(0, 'test').counts, '2 passed, 1 failed');
 });
 
 test('four samples cover each file once', (t) => {
-  const run = checkoutWith(t, { a: '', b: '', c: '', d: '', e: '', never: '' });
+  const names = ['a', 'b', 'c', 'd', 'e', 'never'];
+  const run = checkoutWith(t, Object.fromEntries(names.map((name) => [name, testOf()])));
   const args = ['test/a.test.ts', '--sample', 'test', '--except', 'test/never.test.ts'];
-  const samples = [0, 1000, 2000, 3000].map((seed) => run(seed, ...args).ran.join());
-  assert.deepEqual(samples.toSorted(), ['a,b', 'a,c', 'a,d', 'a,e']);
+  const samples = [0, 1000, 2000, 3000].map((seed) => run(seed, ...args));
+  assert.deepEqual(
+    samples.map(({ status, ran }) => `${status} ${ran}`),
+    ['0 a,b', '0 a,e', '0 a,d', '0 a,c'],
+  );
 });
