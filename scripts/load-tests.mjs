@@ -1,10 +1,11 @@
 /**
- * Loads the test files of one process between two marks, which are tests themselves. The runner
- * ends a process as soon as it has no test left, so the first mark waits for files that register
- * tests after an `await`. The last mark shows test-report.mjs that the process did not exit early.
+ * Loads the test files of one process between two marks. The runner ends a process as soon as it
+ * has nothing left to run, so the first mark waits for files that register tests after an `await`.
+ * The last mark shows test-report.mjs that the process did not exit early. The marks are empty
+ * suites, because a test would trigger the files' `beforeEach` and `afterEach` hooks.
  */
 
-import { test } from 'node:test';
+import { describe } from 'node:test';
 
 export const FIRST_MARK = 'the files are loaded';
 export const LAST_MARK = 'all tests have run';
@@ -12,7 +13,7 @@ export const LAST_MARK = 'all tests have run';
 export function load(urls) {
   const loaded = Promise.resolve().then(async () => {
     for (const url of urls) await import(url);
-    test(LAST_MARK, () => undefined);
+    describe(LAST_MARK, () => undefined);
   });
-  test(FIRST_MARK, () => loaded);
+  describe(FIRST_MARK, () => loaded);
 }
