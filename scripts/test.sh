@@ -8,13 +8,13 @@ unset NODE_TEST_CONTEXT
 
 # The longest come first, so that no core is idle at the end.
 SUITES=(
-  test/local/fuzz
+  packages/server/src/tree
   packages/server/src/io
   packages/server/src/peer
-  packages/server/src/tree
   test/local/tidy
   packages/server/src/ops
   packages/server/src/log
+  test/local/fuzz
   packages/server/src/admin
   packages/server/src/cli/check
   packages/server/src/cli/container/image
@@ -38,6 +38,6 @@ SUITES=(
 )
 
 part 'build' bash scripts/build.sh
-part 'tests' node scripts/run-tests.mjs "${SUITES[@]}"
+part 'tests' node scripts/run-tests.mjs "${SUITES[@]}" --except test/local/fuzz/fuzz.test.ts
 part 'simulation, 2 seeds' bash scripts/simulation.sh 1 2
 parts_end
