@@ -14,16 +14,20 @@ import type { ApachePeer } from '../differential/apache-peer.ts';
 import { runCampaign } from '../differential/campaign.ts';
 import { renderFailure } from '../differential/report.ts';
 import { apachePair } from '../differential/server-pair.ts';
+import { oneIn } from '../process/sampled.ts';
 import { ROOT } from '../process/server-process.ts';
 
 const COUNT_DEFAULT = 20_000;
-/** Each server, with the divisor for its number of operations. */
-const PEERS: readonly (readonly [ApachePeer, number])[] = [
+/** A server, with the divisor for its number of operations. */
+type Peer = readonly [ApachePeer, number];
+const PEERS: readonly Peer[] = [
   ['3.9.5', 1],
-  ['3.10.0', 4],
-  ['3.9.5-follower', 4],
-  ['3.9.5-plain', 8],
-  ['3.8.0', 8],
+  ...oneIn<Peer>(4, [
+    ['3.10.0', 4],
+    ['3.9.5-follower', 4],
+    ['3.9.5-plain', 8],
+    ['3.8.0', 8],
+  ]),
 ];
 /** The number of commit id digits used as the seed; few enough to fit a double exactly. */
 const SEED_DIGITS = 12;

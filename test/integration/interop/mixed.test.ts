@@ -9,7 +9,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { connect } from '@zabra/client';
 import type { EnsembleOptions } from '../process/ensemble.ts';
-import { sampled } from '../process/sampled.ts';
+import { oneIn } from '../process/sampled.ts';
 import type { ServerProcess } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 import { Writer } from '../process/writer.ts';
@@ -101,7 +101,7 @@ async function joinEmpty(ensemble: MixedEnsemble, server: ServerProcess): Promis
 }
 
 describe('ensembles of Zabra and Apache 3.9.5 and 3.10.0 under kills', { concurrency: 1 }, () => {
-  for (const { name, ...options } of sampled(PAIRINGS)) {
+  for (const { name, ...options } of oneIn(PAIRINGS.length, PAIRINGS)) {
     it(name, async () => {
       await MixedEnsemble.run(options, async (ensemble) => {
         await ensemble.writeThroughAll();
