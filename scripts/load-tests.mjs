@@ -10,10 +10,13 @@ import { describe } from 'node:test';
 export const FIRST_MARK = 'the files are loaded';
 export const LAST_MARK = 'all tests have run';
 
+async function importAll(urls) {
+  for (const url of urls) await import(url);
+  describe(LAST_MARK, () => undefined);
+}
+
 export function load(urls) {
-  const loaded = Promise.resolve().then(async () => {
-    for (const url of urls) await import(url);
-    describe(LAST_MARK, () => undefined);
-  });
+  // Started outside the mark, so that the files' tests do not become its children.
+  const loaded = importAll(urls);
   describe(FIRST_MARK, () => loaded);
 }
