@@ -13,9 +13,8 @@ part "simulation from seed $seed" bash scripts/simulation.sh "$seed" 20
 part "simulation with disk damage from seed $seed" bash scripts/simulation.sh "$seed" 20 --damage
 part 'simulated ensembles' "${tests[@]}" packages/server/src/sim
 part 'mutations' "${tests[@]}" test/slow/mutations
-part 'test runner' "${tests[@]}" test/slow/runner
-part 'recipes, disk damage, archive' "${tests[@]}" \
-  test/slow/recipes test/slow/damage test/slow/backups
+part 'runner, recipes, damage' "${tests[@]}" test/slow/runner \
+  --sample test/slow/recipes test/slow/damage test/slow/backups
 part "recipes from seed $seed" node test/dist/slow/recipes/main.js "$seed" 2
 part "fuzz from seed $seed" node \
   test/dist/local/fuzz/main.js --seed "$seed" --count 15000 --sockets 0

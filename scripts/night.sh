@@ -37,6 +37,7 @@ night_simulation() {
 
 night_damage() {
   part "disk damage from seed $seed" bash scripts/simulation.sh "$seed" 5000 --damage
+  part 'table of disk damage' "${tests[@]}" test/slow/damage
 }
 
 night_chaos() {

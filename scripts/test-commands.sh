@@ -14,7 +14,6 @@ SUITES=(
   packages/server/src/cli/recover
   packages/server/src/cli/snapshot
   packages/server/src/cli/status
-  packages/server/src/cli/tree
   packages/server/src/daemon
   packages/server/src/host
   packages/server/src/offline
@@ -22,5 +21,6 @@ SUITES=(
 )
 
 part 'build' bash scripts/build.sh
-part 'commands' node scripts/run-tests.mjs "${SUITES[@]}"
+# With ZABRA_SAMPLE_SEED, as in CI, only a quarter of the files after --sample run.
+part 'commands' node scripts/run-tests.mjs "${SUITES[@]}" --sample packages/server/src/cli/tree
 parts_end

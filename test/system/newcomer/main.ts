@@ -34,7 +34,7 @@ const tester = new Newcomer(join(directory, 'test'), environment);
 const command = new ManualPage('README.md').block('npm test');
 await tester.run(
   steps.includes('test')
-    ? `TIMEFORMAT='CPU: %U s user, %S s system'; time { ${command}; }`
+    ? `TIMEFORMAT='Elapsed: %R s; CPU: %U s user, %S s system'; time { ${command}; }`
     : 'npm ci',
 );
 
