@@ -87,7 +87,8 @@ tutorial_start() {
   for ordinal in 0 1 2; do
     began=$(now_ms)
     check "zk-$ordinal is ready without waiting for those behind it" pod "$ordinal"
-    less "zk-$ordinal answers soon after its start, ms" $(($(now_ms) - began)) 3000
+    # Half of the delay before the tutorial's first probe.
+    less "zk-$ordinal answers soon after its start, ms" $(($(now_ms) - began)) 5000
   done
   # At once, while a leader may not be there yet.
   said "zkCli.sh create, as the tutorial shows it" "$(printf '%s\n' \
