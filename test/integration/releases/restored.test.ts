@@ -1,15 +1,17 @@
 /** Tests that a directory can be read between `zabra snapshot restore` and the server's start. */
 
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { connect } from '@zabra/client';
+import { LOG_MARK } from '#server/log/file-names.js';
 import { replayHistory } from '#server/offline/backup/log-replay.js';
 import { loadBackup } from '#server/offline/backup/backup.js';
 import { run } from './command.ts';
 import { KeptBackups, SUBTREE } from './kept-backups.ts';
 import { oneIn } from '../process/sampled.ts';
+import { waitFor } from '../process/wait-for.ts';
 import { Standalone } from './standalone.ts';
 
 const LATEST = { moment: null };
@@ -69,6 +71,8 @@ describe('a restored directory', () => {
     const zk = await connect(server.address);
     await zk.create('/later');
     zk.abandon();
+    // Replies do not wait for the mark. Until it exists, the commands only print their note.
+    await waitFor('the mark', 20_000, () => existsSync(join(data, 'version-2', LOG_MARK)));
     await server.process.end('SIGKILL');
     await assert.rejects(loadBackup(data, LATEST), /dataLogDir/);
   });
