@@ -65,11 +65,13 @@ describe('the health port of a server', { concurrency: 1 }, () => {
       assert.match(view.reason, /No leader is known.*server 2 at member-2\.test:\d+: .*REFUSED/);
       assert.match(view.reason, /server 3 at member-3\.test:\d+: .*resolve "member-3\.test"/);
       assert.deepEqual(await codes(port), [200, 200, 503, 503, 200]);
-      const told = first.log().match(/Cannot reach server 3/g);
-      assert.equal(told?.length, 1, 'once, not at each attempt');
       ensemble.servers[1]?.start();
       await first.waitUntilServing();
       assert.deepEqual(await codes(port), [200, 200, 200, 200, 200]);
+      // The log is written by another thread, and is complete only once the server has exited.
+      await first.end('SIGTERM');
+      const told = first.log().match(/Cannot reach server 3/g);
+      assert.equal(told?.length, 1, 'once, not at each attempt');
     });
   });
 
