@@ -54,7 +54,7 @@ describe('SIGTERM to a Zabra leader', { concurrency: 1 }, () => {
         const tookMs = runningMs() - sinceMs;
         const acknowledged = (await Promise.all(writers.map((writer) => writer.end()))).flat();
         assert.ok(tookMs <= END_MS_MAX, `its end took ${tookMs} ms`);
-        assert.match(leader.log(), /Leaving LEADING: all proposals are committed/);
+        await leader.waitForLog(/Leaving LEADING: all proposals are committed/);
         await ensemble.leader();
         for (const server of survivors) await ensemble.writeThrough(server);
         await ensemble.rejoin(leader, 'DIFF');

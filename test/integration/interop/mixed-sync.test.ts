@@ -5,7 +5,6 @@
  * transactions that were truncated from the log.
  */
 
-import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { sampled } from '../process/sampled.ts';
 import type { ServerKind } from '../process/server-process.ts';
@@ -131,7 +130,7 @@ describe('a member that is behind the in-memory history', { concurrency: 1 }, ()
           const writing = ensemble.writeOften(ensemble.server(2), MORE_THAN_THE_RING);
           await ensemble.rejoin(away, 'DIFF');
           await writing;
-          assert.match(ensemble.server(3).log(), FROM_LOG[kinds[2]]);
+          await ensemble.server(3).waitForLog(FROM_LOG[kinds[2]]);
           await ensemble.writeThroughAll();
           await ensemble.assertEqual();
         },

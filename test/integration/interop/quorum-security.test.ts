@@ -13,7 +13,6 @@ import {
   makeObserver,
   type QuorumKeys,
   roll,
-  waitForLine,
   withSecured,
   writeEverywhere,
 } from '../process/quorum-security.test-kit.ts';
@@ -107,8 +106,7 @@ describe('security between Zabra and Apache servers', { concurrency: 1 }, () => 
           await server.end('SIGTERM');
           keys.useJaas('wrong.conf');
           server.start();
-          await waitForLine(
-            ensemble.servers[1] ?? server,
+          await (ensemble.servers[1] ?? server).waitForLog(
             /Refused .*: its user name or password is wrong/,
           );
           assert.equal(await server.mode(), null);

@@ -76,7 +76,7 @@ async function drill(kind: ServerKind, extra: readonly string[]): Promise<void> 
     victim.start();
     for (const server of others) server.start();
     assert.equal(await countOn(victim), 3 * BATCH);
-    assert.match(victim.log(), /Repaired the history from the leader/);
+    await victim.waitForLog(/Repaired the history from the leader/);
     assertNoAlarm(others);
     await victim.end('SIGKILL');
     assert.notEqual((await zabra('doctor', configFile)).code, 2);

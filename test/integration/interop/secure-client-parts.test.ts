@@ -4,7 +4,6 @@
  * the port at its next start.
  */
 
-import assert from 'node:assert/strict';
 import { connect as dial } from 'node:net';
 import { describe, it } from 'node:test';
 import { connect } from '@zabra/client';
@@ -29,7 +28,7 @@ describe('a client address for TLS', () => {
       await admin.reconfig({ joining: line });
       await admin.close();
       await ensemble.writeThrough(ours);
-      assert.match(ours.log(), new RegExp(`127.0.0.1:${port} opens at the next restart`));
+      await ours.waitForLog(new RegExp(`127.0.0.1:${port} opens at the next restart`));
       await ours.end('SIGTERM');
       await ensemble.start(1);
       await new Promise((resolve, reject) => {

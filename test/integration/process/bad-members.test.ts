@@ -12,7 +12,7 @@ import { connect } from '@zabra/client';
 import { ackEpoch, converse, followerInfo, initOf, refusedBytes } from './bad-peer.ts';
 import { PATIENT, TestEnsemble } from './ensemble.ts';
 import { foreignData, lineOf, withImpostor } from './impostor.ts';
-import { portOf, waitForLine } from './quorum-security.test-kit.ts';
+import { portOf } from './quorum-security.test-kit.ts';
 import type { ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 import { longestGapMs, Writer } from './writer.ts';
@@ -113,13 +113,10 @@ describe('a server that is not a member', { concurrency: 1 }, () => {
     await undisturbed(async () => {
       for (const sid of [1, 2, LEADER]) {
         await converse(port(sid, 'election'), [initOf(sid)]);
-        await waitForLine(
-          server(sid),
-          new RegExp(`127\\.0\\.0\\.1:\\d+ claims to be server ${sid}`),
-        );
+        await server(sid).waitForLog(new RegExp(`127\\.0\\.0\\.1:\\d+ claims to be server ${sid}`));
       }
       await converse(port(LEADER, 'quorum'), [followerInfo(LEADER, 1)]);
-      await waitForLine(server(LEADER), /Closing learner 3 .*: it has the same sid as this server/);
+      await server(LEADER).waitForLog(/Closing learner 3 .*: it has the same sid as this server/);
     });
   });
 
@@ -147,13 +144,12 @@ describe('a server that is not a member', { concurrency: 1 }, () => {
     await undisturbed(async () => {
       for (const sid of [1, 2, LEADER]) {
         for (const bytes of refusedBytes()) await converse(port(sid, 'election'), [bytes]);
-        await waitForLine(
-          server(sid),
+        await server(sid).waitForLog(
           /Closing the election connection to server 99: it sent a frame of 2147483647/,
         );
       }
       for (const bytes of refusedBytes()) await converse(port(LEADER, 'quorum'), [bytes]);
-      await waitForLine(server(LEADER), /A quorum packet from 127/);
+      await server(LEADER).waitForLog(/A quorum packet from 127/);
     });
   });
 });
@@ -166,8 +162,7 @@ describe('a member that claims to be ahead', { concurrency: 1 }, () => {
         rmSync(join(dataOf(server(1)), 'version-2'), { recursive: true });
         cpSync(data, join(dataOf(server(1)), 'version-2'), { recursive: true });
         server(1).start();
-        await waitForLine(
-          server(LEADER),
+        await server(LEADER).waitForLog(
           /Closing learner 1 .*: its history of epoch 5 is from another ensemble/,
         );
         // Outlast the leader's grace period for a member that has merely accepted a later epoch.
@@ -195,13 +190,13 @@ describe('a member that claims to be ahead', { concurrency: 1 }, () => {
     await undisturbed(async () => {
       const quorum = port(LEADER, 'quorum');
       await converse(quorum, [followerInfo(1, 0x7f_ffff)]);
-      await waitForLine(server(LEADER), /A quorum packet from .* has the impossible epoch 8388607/);
+      await server(LEADER).waitForLog(/A quorum packet from .* has the impossible epoch 8388607/);
       await converse(quorum, [followerInfo(1, 0x10_0000)]);
-      await waitForLine(server(LEADER), /Closing learner 1 .*its accepted epoch 1048576 is far/);
+      await server(LEADER).waitForLog(/Closing learner 1 .*its accepted epoch 1048576 is far/);
       // Stop the real server 1: while it is in sync, an impostor with its id is rejected earlier.
       await server(1).end('SIGTERM');
       await converse(quorum, [followerInfo(1, 1), ackEpoch(0x1000, 7)]);
-      await waitForLine(server(LEADER), /Closing learner 1 .*its history of epoch 4096 is from/);
+      await server(LEADER).waitForLog(/Closing learner 1 .*its history of epoch 4096 is from/);
       server(1).start();
       await server(1).waitUntilServing();
     });

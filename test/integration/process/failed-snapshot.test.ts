@@ -47,7 +47,7 @@ for (const limitBytes of [100_000, 600_000]) {
 
       await waitForGauges(server, 1);
       assert.equal((await client.getData('/n50')).data?.length, 10_000);
-      assert.match(server.log(), /EFBIG.*The snapshot will be tried again/);
+      await server.waitForLog(/EFBIG.*The snapshot will be tried again/);
       limitFileSize(server, 'unlimited');
       await client.create('/meanwhile', '');
       await client.close();

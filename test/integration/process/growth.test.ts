@@ -45,7 +45,7 @@ describe('one server with data and two new ones', { concurrency: 1 }, () => {
       await write(others[0] as ServerProcess, '/new');
       old.start();
       await waitForData(old, '/new');
-      assert.match(old.log(), /old files are kept as "zabra\.kept\.[0-9a-f]+\.\*"/);
+      await old.waitForLog(/old files are kept as "zabra\.kept\.[0-9a-f]+\.\*"/);
 
       const copies = join(ensemble.directory, 'kept');
       const program = join(process.cwd(), 'bin/zabra');

@@ -9,7 +9,6 @@ import { describe, it } from 'node:test';
 import { connect, type ZooKeeperClient } from '@zabra/client';
 import { PATIENT, TestEnsemble } from './ensemble.ts';
 import { askWord } from './four-letter-word.ts';
-import { waitForLine } from './quorum-security.test-kit.ts';
 import { zabra } from './recover-command.ts';
 import { runningMs } from './running-clock.ts';
 import { oneIn } from './sampled.ts';
@@ -78,7 +77,7 @@ async function metricsOf(ensemble: TestEnsemble, server: ServerProcess): Promise
 async function assertHandedOver({ ensemble, leader, followers }: Scene): Promise<ServerProcess> {
   const next = await ensemble.leader(DEADLINE_MS);
   assert.notEqual(next, leader);
-  await waitForLine(leader, /Leaving LEADING: transferred leadership to \d/);
+  await leader.waitForLog(/Leaving LEADING: transferred leadership to \d/);
   for (const server of followers) {
     // Poll: the new leader may be up before the other follower serves its clients.
     for (const line of [/^zabra_hand_overs 1(\.0)?$/m, /^zabra_client_pause_ms_count 1(\.0)?$/m]) {
@@ -205,8 +204,8 @@ describe('an epoch of three that runs out of zxids', { concurrency: 1 }, () => {
         guest.onState((state) => states.push(String(state)));
         await waitFor('a new epoch', DEADLINE_MS, () => /Leading epoch 2 from/.test(leader.log()));
         for (const writer of writers) await writer.progress(WRITES);
-        assert.match(leader.log(), /2\d\d zxids of this epoch are left: a new epoch begins/);
-        assert.match(leader.log(), /Leaving LEADING: transferred leadership to \d/);
+        await leader.waitForLog(/2\d\d zxids of this epoch are left: a new epoch begins/);
+        await leader.waitForLog(/Leaving LEADING: transferred leadership to \d/);
         assert.equal(await ensemble.leader(), leader);
         // Poll: the new epoch may also end while the metrics are being read.
         await waitFor('the zxids that are left', DEADLINE_MS, async () => {

@@ -93,7 +93,7 @@ describe('a follower that is behind the in-memory history', { concurrency: 1 }, 
       assert.equal(await howItCame(away, from), 'DIFF');
       await away.waitUntilServing(DEADLINE_MS);
       await writer.stop();
-      assert.match(leader.log(), /Synchronising \d at 0x\w+: DIFF from the log files/);
+      await leader.waitForLog(/Synchronising \d at 0x\w+: DIFF from the log files/);
       assert.equal(await metric(leaderPort, 'zabra_log_diffs'), 1);
       await assertSame(ensemble);
       const behind = await connect(`127.0.0.1:${away.clientPort}`, {

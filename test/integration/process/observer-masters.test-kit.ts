@@ -8,13 +8,7 @@ import { connect } from '@zabra/client';
 import { freePorts } from '#server/host/free-ports.test-kit.js';
 import type { TestEnsemble } from './ensemble.ts';
 import { askWord } from './four-letter-word.ts';
-import {
-  EVERY_SASL,
-  type QuorumKeys,
-  replyOf,
-  waitForLine,
-  withSecured,
-} from './quorum-security.test-kit.ts';
+import { EVERY_SASL, type QuorumKeys, replyOf, withSecured } from './quorum-security.test-kit.ts';
 import type { ServerKind, ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -62,7 +56,7 @@ export async function drillSecuredMasters(
     if (master.kind !== 'zabra') return;
     const reply = await replyOf(port as number, Buffer.alloc(64), hostsOf(second)[0]);
     assert.equal(reply.length, 0, 'to whoever says nothing that is secured');
-    await waitForLine(master, /Refused .* at the .* port: it does not (?:speak TLS|authenticate)/);
+    await master.waitForLog(/Refused .* at the .* port: it does not (?:speak TLS|authenticate)/);
   });
 }
 

@@ -12,7 +12,6 @@ import { connect } from '@zabra/client';
 import { Authority, CN } from '#server/io/tls/certificates.test-kit.js';
 import { type EnsembleOptions, TestEnsemble } from './ensemble.ts';
 import type { ServerProcess } from './server-process.ts';
-import { waitFor } from './wait-for.ts';
 
 /** Includes the startup time of a JVM. */
 const DEADLINE_MS = 60_000;
@@ -146,10 +145,6 @@ export async function replyOf(
   socket.write(bytes);
   for await (const chunk of socket) chunks.push(chunk as Buffer);
   return Buffer.concat(chunks);
-}
-
-export async function waitForLine(server: ServerProcess, says: RegExp): Promise<void> {
-  await waitFor(`"${says.source}" in the log`, DEADLINE_MS, () => says.test(server.log()));
 }
 
 /** Runs `use` with a started ensemble that is configured with `lines(keys)`. */

@@ -16,7 +16,6 @@ import {
   type QuorumKeys,
   replyOf,
   roll,
-  waitForLine,
   withSecured,
 } from './quorum-security.test-kit.ts';
 import { waitFor } from './wait-for.ts';
@@ -50,13 +49,11 @@ describe('security between three servers', { concurrency: 1 }, () => {
         const leader = await ensemble.leader();
         const sid = ensemble.servers.indexOf(leader) + 1;
         assert.equal((await replyOf(portOf(leader, sid, 'election'), initOf(9))).length, 0);
-        await waitForLine(
-          leader,
+        await leader.waitForLog(
           /Refused \/127\.0\.0\.1:\d+ at the election port: it does not speak TLS/,
         );
         assert.equal((await replyOf(portOf(leader, sid, 'quorum'), Buffer.alloc(64))).length, 0);
-        await waitForLine(
-          leader,
+        await leader.waitForLog(
           /Refused \/127\.0\.0\.1:\d+ at the quorum port: it does not speak TLS/,
         );
       },
@@ -69,12 +66,11 @@ describe('security between three servers', { concurrency: 1 }, () => {
       async (ensemble) => {
         await exercise(ensemble);
         for (const [index, server] of ensemble.servers.entries()) {
-          await waitForLine(server, /authenticated as zk/);
+          await server.waitForLog(/authenticated as zk/);
           const port = portOf(server, index + 1, 'election');
           const reply = await replyOf(port, Buffer.concat([initOf(9), Buffer.alloc(8)]));
           assert.equal(reply.length, 0);
-          await waitForLine(
-            server,
+          await server.waitForLog(
             /Refused 127\.0\.0\.1:\d+ at the election port: it does not authenticate/,
           );
           assert.doesNotMatch(server.log(), /zksecret/);
@@ -94,9 +90,9 @@ describe('security between three servers', { concurrency: 1 }, () => {
         await third.end('SIGTERM');
         keys.useJaas('wrong.conf');
         third.start();
-        await waitForLine(third, /Cannot authenticate to .*: it rejected this server's user/);
+        await third.waitForLog(/Cannot authenticate to .*: it rejected this server's user/);
         for (const server of ensemble.servers.slice(0, 2)) {
-          await waitForLine(server, /Refused .* its user name or password is wrong/);
+          await server.waitForLog(/Refused .* its user name or password is wrong/);
         }
         assert.equal(await third.mode(), null);
         const leader = await ensemble.leader();
@@ -118,7 +114,7 @@ describe('security between three servers', { concurrency: 1 }, () => {
       async (ensemble, keys) => {
         keys.issue('member.pem');
         for (const server of ensemble.servers) {
-          await waitForLine(server, /New connections use the certificate of "CN=member.pem"/);
+          await server.waitForLog(/New connections use the certificate of "CN=member.pem"/);
         }
         await exercise(ensemble);
       },
@@ -169,9 +165,9 @@ describe('security between three servers', { concurrency: 1 }, () => {
         const sid = ensemble.servers.indexOf(leader) + 1;
         const port = portOf(leader, sid, 'quorum');
         await replyOf(port, farAhead(9, 0x7f_ffff));
-        await waitForLine(leader, /A quorum packet from .* has the impossible epoch 8388607/);
+        await leader.waitForLog(/A quorum packet from .* has the impossible epoch 8388607/);
         await replyOf(port, farAhead(9, 0x10_0000));
-        await waitForLine(leader, /Closing learner 9 .*its accepted epoch 1048576 is far beyond/);
+        await leader.waitForLog(/Closing learner 9 .*its accepted epoch 1048576 is far beyond/);
         assert.equal(await epochOf(ensemble), epochBefore);
       },
     );

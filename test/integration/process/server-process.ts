@@ -103,6 +103,11 @@ export class ServerProcess {
     );
   }
 
+  /** The log of a running server lags behind its replies, so a test must wait for a line. */
+  async waitForLog(line: RegExp): Promise<void> {
+    await waitFor(`${line} in the log`, 60_000, () => this.log().search(line) >= 0);
+  }
+
   log(): string {
     return existsSync(this.logFile) ? readFileSync(this.logFile, 'utf8') : '';
   }

@@ -41,7 +41,7 @@ it('L2: a full disk refuses growth without logging it, until deleteall frees spa
         return (await gaugeOf(follower, 'zabra_refusing_writes')) === 1;
       });
       assert.ok(filling.count > 1200, `${filling.count}`);
-      assert.match(leader.log(), /Disk is low[\s\S]*Refusing writes that grow the data/);
+      await leader.waitForLog(/Disk is low[\s\S]*Refusing writes that grow the data/);
 
       const zxid = await gaugeOf(leader, 'zabra_last_zxid');
       const retries = Array.from({ length: 1000 }, () => isAccepted(client.create('/more', '')));

@@ -66,7 +66,7 @@ class Trial {
     });
     this.checkAlive(`${filling.count} znodes of ${dataBytes} bytes`);
     const leader = await this.#ensemble.leader();
-    assert.match(leader.log(), /Memory is low[\s\S]*Refusing writes that grow the data/);
+    await leader.waitForLog(/Memory is low[\s\S]*Refusing writes that grow the data/);
     return (filling.count * dataBytes) / (await gaugeOf(leader, 'zabra_memory_capacity_bytes'));
   }
 
