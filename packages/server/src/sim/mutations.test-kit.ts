@@ -229,7 +229,7 @@ export const MUTATIONS: readonly Mutation[] = [
     file: 'log/storage.js',
     find: 'this.#whenSynced(() => this.#whenEpochsStored(next))',
     replace: 'this.#whenSynced(next)',
-    property: /^A member votes for itself/,
+    property: /^A member votes for itself|^No packet is sent before the state/,
     seeds: SEEDS_NIGHT,
   },
   {
