@@ -42,7 +42,12 @@ if (steps.includes('start')) {
   // The ports of the README are fixed, so the servers get a network of their own. There is no
   // registry in it: npm installs from the cache that the first command has filled.
   const cache = join(directory, 'test/home/.npm');
-  const offline = { ...environment, npm_config_cache: cache, npm_config_offline: 'true' };
+  const offline = {
+    ...environment,
+    npm_config_cache: cache,
+    npm_config_offline: 'true',
+    npm_config_update_notifier: 'false',
+  };
   const args = [FIRST_STEPS, join(directory, 'start'), JSON.stringify(offline)];
   const isPrivate = spawnSync('unshare', [...PRIVATE_NETWORK, 'true']).status === 0;
   if (!isPrivate) console.log('Cannot create a network namespace: ports 2181 to 2183 must be free');
