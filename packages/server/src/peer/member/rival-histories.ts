@@ -43,10 +43,10 @@ export class RivalHistories {
    * has not heard from is judged by the member that votes for it.
    */
   screen(sid: number, vote: Notification): Notification {
-    const { histories, ownHistory } = this.#campaign;
+    const { histories } = this.#campaign;
     if (vote.state !== ServerState.LOOKING || vote.leader === this.#campaign.sid) return vote;
     const judgedSid = histories.isKnown(vote.leader) ? vote.leader : sid;
-    if (!histories.isRival(judgedSid, ownHistory)) return vote;
+    if (!histories.isRival(judgedSid, this.#campaign.ownHistory)) return vote;
     this.#refusedSid = judgedSid;
     return { ...vote, leader: SID_NONE };
   }

@@ -7,7 +7,7 @@
  * 2. It stores the new epoch as its acceptedEpoch.
  * 3. It announces the epoch, and waits until a quorum, counting itself, has acknowledged it.
  * 4. It syncs its transaction log, because the end of the log may exist only in the page cache.
- * 5. It stores the new epoch as its currentEpoch.
+ * 5. It stores the new epoch as its currentEpoch, while the learners synchronize.
  */
 
 import { EPOCH_MAX } from '@zabra/protocol';
@@ -146,7 +146,7 @@ export class LeaderDiscovery {
     return !hasQuorumOfAll(this.#host.verifiers, (sid) => !this.#refused.has(sid));
   }
 
-  /** Handles a completed disk write. Returns true if LEADERINFO or NEWLEADER may now be sent. */
+  /** Handles a completed disk write. Returns true if it has ended a stage. */
   onStored(token: number): boolean {
     if (token !== this.#token) return false;
     this.#token = 0;
@@ -155,16 +155,16 @@ export class LeaderDiscovery {
         this.#enter('epoch-acks');
         this.#acked.add(this.#host.sid);
         this.#checkAcks();
-        return true;
+        break;
       case 'syncing-log':
         // Sync the log before storing the epoch that depends on it (S10).
         this.#enter('storing-current');
         this.#token = this.#host.storage.storeCurrentEpoch(this.#epoch, this.#host.historyId);
-        return false;
+        break;
       default:
         this.#enter('done');
-        return true;
     }
+    return true;
   }
 
   #enter(stage: DiscoveryStage): void {

@@ -46,13 +46,11 @@ test('the first leader of three sends each message only after its state is on di
   assert.deepEqual(host.storage.takeAsked(), ['sync'], 'the log before the epoch');
   fixture.stored();
   assert.deepEqual(host.storage.takeAsked(), ['currentEpoch 1']);
-  assert.deepEqual(link.take(), []);
-  assert.equal(fixture.leader.phase, 'discovery');
-  fixture.stored();
   assert.equal(fixture.leader.phase, 'synchronization');
   assert.deepEqual(link.take(), ['DIFF 0', 'NEWLEADER 100000000 cfg']);
-  assert.deepEqual(host.takeDeeds(), []);
   fixture.ack(link, z(1, 0));
+  assert.deepEqual(host.takeDeeds(), [], 'its own ACK waits for currentEpoch');
+  fixture.stored();
   assert.deepEqual(host.takeDeeds(), ['established 1']);
   assert.deepEqual(link.take(), ['UPTODATE ffffffffffffffff']);
   assert.equal(fixture.leader.phase, 'broadcast');

@@ -84,7 +84,7 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
     return this.#phase === 'broadcast';
   }
 
-  /** Null until the log and currentEpoch are stored. It proposes once the leader is established. */
+  /** Null until the log is synced. It proposes once the leader is established. */
   get broadcast(): LeaderBroadcast | null {
     return this.#broadcast;
   }
@@ -158,12 +158,13 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
   /** Called when the disk write with this token has completed. */
   onStored(token: number): void {
     if (this.isOver || !this.#discovery.onStored(token)) return;
-    if (this.#discovery.stage === 'done') {
-      this.#startSynchronization();
-      return;
-    }
-    for (const handler of this.handlers.values()) {
-      if (handler.state === 'epoch') this.#sendLeaderInfo(handler);
+    const { stage } = this.#discovery;
+    if (stage === 'storing-current') this.#startSynchronization();
+    else if (stage === 'done') this.#checkNewLeaderAcks();
+    else {
+      for (const handler of this.handlers.values()) {
+        if (handler.state === 'epoch') this.#sendLeaderInfo(handler);
+      }
     }
   }
 
@@ -307,7 +308,7 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
     else if (this.#broadcast !== null) this.#synchronise(handler);
   }
 
-  /** Called once currentEpoch is stored, so that our own ACK of NEWLEADER counts. */
+  /** Called once the log is synced. The learners store currentEpoch while we do. */
   #startSynchronization(): void {
     this.#phase = 'synchronization';
     this.#broadcast = new LeaderBroadcast(this.#host, this, this.epoch);
@@ -315,7 +316,6 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
     for (const handler of this.handlers.values()) {
       if (handler.state === 'synced-wait') this.#synchronise(handler);
     }
-    this.#checkNewLeaderAcks();
   }
 
   #synchronise(handler: LearnerHandler): void {
@@ -359,6 +359,7 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
 
   #checkNewLeaderAcks(): void {
     const { verifiers } = this.#host;
+    if (this.#discovery.stage !== 'done') return;
     if (!hasQuorumOfAll(verifiers, (sid) => this.#ackedNewLeader.has(sid))) return;
     this.#phase = 'broadcast';
     this.#clock.pulse.restart();
