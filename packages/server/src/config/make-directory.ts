@@ -9,6 +9,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import process from 'node:process';
 
 /** Returns the directories that were created, outermost first. Throws the system's error. */
 export function makeDirectory(directory: string): readonly string[] {
@@ -71,7 +72,7 @@ export function syncPath(file: string): void {
   }
 }
 
-/** Whether the sync of a directory failed because the system has no such call, as on Windows. */
+/** Whether the sync of a directory failed because Windows has no such call. */
 export function lacksDirectorySync(error: unknown): boolean {
-  return (error as NodeJS.ErrnoException).code === 'EPERM';
+  return process.platform === 'win32' && (error as NodeJS.ErrnoException).code === 'EPERM';
 }

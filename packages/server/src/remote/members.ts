@@ -35,7 +35,8 @@ export async function findMembers(
       const { data } = await client.getConfig();
       const { config } = parseEnsembleText(Buffer.from(data ?? []).toString());
       const port = named[0]?.port ?? PORT_DEFAULT;
-      const members = (config?.members ?? []).map((one) => placeOfMember(one, isSecure, port));
+      const listed = config === null ? [] : withoutWildcards(config, client.server).members;
+      const members = listed.map((one) => placeOfMember(one, isSecure, port));
       const isClear = new Set(members.map(addressOf)).size === members.length;
       if (isClear && members.length > 0) return members;
       if (named.length < members.length) {

@@ -24,7 +24,7 @@ export async function isDeniedByDns(host: string): Promise<boolean> {
 }
 
 /** The search list in a resolv.conf. The last `search` or `domain` line counts. */
-export function searchDomains(text: string): readonly string[] {
+function searchDomains(text: string): readonly string[] {
   const lines = text.split('\n').map((line) => line.trim().split(/\s+/));
   const last = lines.findLast(([keyword]) => keyword === 'search' || keyword === 'domain');
   return last?.slice(1).filter((domain) => domain !== '.') ?? [];

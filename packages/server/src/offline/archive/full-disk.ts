@@ -1,18 +1,19 @@
 /** Opens the archive of a scheduled backup so that a lower `--keep` frees even a full disk. */
 
 import { type DataLock, lockData } from '../../host/data-lock.ts';
-import type { LockOptions } from '../../io/lock/directory-lock.ts';
+import { type LockOptions, lockHolder } from '../../io/lock/directory-lock.ts';
 import { archiveAt } from './archive-layout.ts';
 import { ArchiveWriter } from './archive-writer.ts';
 import { type ArchivePolicy, applyRetention, deleteSurplus } from './retention.ts';
 
-/** A lock that is held is refused before anything is written, so a full disk means it is free. */
+/** On a full disk, deletes surplus backups to make room, unless another process holds the lock. */
 export function lockArchive(
   archive: string,
   policy: ArchivePolicy,
   options: LockOptions,
 ): Promise<DataLock> {
-  return withRoom(archive, policy, () => lockData({ log: archive, snap: archive }, options));
+  const lock = () => lockData({ log: archive, snap: archive }, options);
+  return withRoom(archive, policy, lock, async () => (await lockHolder(archive)) === null);
 }
 
 /** Prunes before anything is recorded. The archive must be locked. */
@@ -34,11 +35,16 @@ export function isFull(error: unknown): boolean {
 }
 
 /** Locking and pruning need a little space themselves. */
-async function withRoom<T>(archive: string, policy: ArchivePolicy, step: () => Promise<T>) {
+async function withRoom<T>(
+  archive: string,
+  policy: ArchivePolicy,
+  step: () => Promise<T>,
+  mayDelete = () => Promise.resolve(true),
+) {
   try {
     return await step();
   } catch (error) {
-    if (!isFull(error) || archiveAt(archive) === null) throw error;
+    if (!isFull(error) || archiveAt(archive) === null || !(await mayDelete())) throw error;
     deleteSurplus(archive, policy, Date.now());
     return await step();
   }

@@ -9,7 +9,7 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
-import { connect, isZooKeeperError, Perms } from '@zabra/client';
+import { connect, isZooKeeperError, Perms, type ZooKeeperClient } from '@zabra/client';
 import { refusal } from '../../../config/config-error.ts';
 import { syncPath } from '../../../config/make-directory.ts';
 import { holds } from '../../../config/other-data.ts';
@@ -62,7 +62,7 @@ async function setAcls(port: string, users: Users): Promise<boolean> {
     const client = await connect(`127.0.0.1:${port}`, options);
     try {
       // A member that has lost its volume must keep the ACL of its ensemble.
-      if ((await client.getACL('/')).stat.aversion !== 0) return true;
+      if (await hasOwnAcl(client)) return true;
       for (const znode of PATHS) await client.setACL(znode, acl);
       return true;
     } finally {
@@ -70,9 +70,17 @@ async function setAcls(port: string, users: Users): Promise<boolean> {
     }
   } catch (error) {
     if (!isZooKeeperError(error)) throw error;
-    // The tree is already closed to this user.
-    if (error.code === 'NOAUTH') return true;
-    if (error.code === 'AUTHFAILED' || error.code === 'INVALIDACL') throw error;
+    if (['AUTHFAILED', 'INVALIDACL', 'NOAUTH'].includes(error.code)) throw error;
     return false;
+  }
+}
+
+/** The default ACL of the root lets everybody read it, so a refusal shows that it was replaced. */
+async function hasOwnAcl(client: ZooKeeperClient): Promise<boolean> {
+  try {
+    return (await client.getACL('/')).stat.aversion !== 0;
+  } catch (error) {
+    if (isZooKeeperError(error) && error.code === 'NOAUTH') return true;
+    throw error;
   }
 }

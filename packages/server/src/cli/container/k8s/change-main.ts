@@ -3,6 +3,7 @@
 import { lookup } from 'node:dns/promises';
 import fs from 'node:fs';
 import process from 'node:process';
+import { isDeniedByDns } from '../../../io/net/dns-denial.ts';
 import { Deadline } from '../../../remote/deadline.ts';
 import { EnsembleView, type ViewOptions } from '../../../remote/ensemble-view.ts';
 import { type SessionFlags, wordTlsOf } from '../../../remote/session.ts';
@@ -84,7 +85,7 @@ async function resolves(host: string): Promise<boolean> {
     await lookup(`${host}.`);
     return true;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOTFOUND') return false;
+    if (await isDeniedByDns(`${host}.`)) return false;
     throw error;
   }
 }
