@@ -21,9 +21,12 @@ describe('QuorumWire', () => {
 
   const wrong: readonly [string, RegExp, (bench: WireBench) => void][] = [
     [
-      'LEADERINFO before the epoch is stored',
+      'NEWLEADER before the epoch is stored',
       /that it reports is on disk/,
-      (b) => b.says(b.leader, LEADERINFO, EPOCH_1, new Uint8Array(4)),
+      (b) => {
+        b.says(b.leader, LEADERINFO, EPOCH_1, new Uint8Array(4));
+        b.says(b.leader, PacketType.NEWLEADER, EPOCH_1);
+      },
     ],
     [
       'ACKEPOCH before the epoch is stored',

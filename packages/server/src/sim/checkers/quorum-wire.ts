@@ -200,13 +200,10 @@ export class QuorumWire {
         // Between Zabra members, a PING carries a lease.
         expectThat(c.isLearnerOurs || end <= start, OWN, () => `${where()} with data`);
         break;
-      case PacketType.LEADERINFO: {
+      case PacketType.LEADERINFO:
         c.isLeaderOurs = decodeLeaderInfo(packet).version > 0;
         c.epoch = epochOf(zxid);
-        const { acceptedEpoch } = this.#durability.history(c.leaderSid);
-        expectThat(acceptedEpoch >= c.epoch, SPEAK, () => `${where()}, on disk ${acceptedEpoch}`);
         break;
-      }
       case PacketType.PROPOSAL:
       case PacketType.INFORM:
         this.#onProposal(c, packet, start, where);
@@ -227,9 +224,12 @@ export class QuorumWire {
         c.baseZxid = counterOf(zxid) === 0 && type === PacketType.TRUNC ? 0 : zxid;
         c.heldZxid = zxid;
         break;
-      case PacketType.NEWLEADER:
+      case PacketType.NEWLEADER: {
+        const { acceptedEpoch } = this.#durability.history(c.leaderSid);
+        expectThat(acceptedEpoch >= c.epoch, SPEAK, () => `${where()}, on disk ${acceptedEpoch}`);
         c.newLeaderSaid = true;
         break;
+      }
       case PacketType.UPTODATE:
         expectThat(c.newLeaderAcked, ORDER, () => `${where()} before its ACK of NEWLEADER`);
         c.upToDateSaid = true;

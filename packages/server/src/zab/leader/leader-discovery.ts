@@ -4,10 +4,11 @@
  * epoch in these steps, each of which must finish before the next:
  *
  * 1. It collects the accepted epochs of a quorum, and chooses a higher epoch.
- * 2. It stores the new epoch as its acceptedEpoch.
- * 3. It announces the epoch, and waits until a quorum, counting itself, has acknowledged it.
- * 4. It syncs its transaction log, because the end of the log may exist only in the page cache.
- * 5. It stores the new epoch as its currentEpoch, while the learners synchronize.
+ * 2. It announces the epoch, and waits until a quorum that includes itself has stored it as
+ *    acceptedEpoch. An announcement promises nothing: two candidates may announce the same epoch,
+ *    but each voter acknowledges it only once.
+ * 3. It syncs its transaction log, because the end of the log may exist only in the page cache.
+ * 4. It stores the new epoch as its currentEpoch, while the learners synchronize.
  */
 
 import { EPOCH_MAX } from '@zabra/protocol';
@@ -21,8 +22,7 @@ const MOST_VOLUMES_LOST =
   'data could be lost. Restore their volumes. If that is impossible, stop all members ' +
   'and run "zabra recover" on the member with the highest zxid (docs/recovery.md)';
 
-export type DiscoveryStage =
-  'promises' | 'storing-accepted' | 'epoch-acks' | 'syncing-log' | 'storing-current' | 'done';
+export type DiscoveryStage = 'promises' | 'epoch-acks' | 'syncing-log' | 'storing-current' | 'done';
 
 export class LeaderDiscovery {
   readonly #host: LeaderHost;
@@ -73,15 +73,10 @@ export class LeaderDiscovery {
   get missing(): string {
     if (this.#stage === 'promises') return 'too few followers sent FOLLOWERINFO';
     if (this.#isHistoryLost) return MOST_VOLUMES_LOST;
-    if (this.#stage === 'epoch-acks') return 'too few followers sent ACKEPOCH';
+    if (this.#stage === 'epoch-acks' && this.#token === 0) return 'too few followers sent ACKEPOCH';
     return this.#stage === 'done'
       ? 'too few followers acknowledged NEWLEADER'
       : 'our disk is too slow';
-  }
-
-  /** Whether LEADERINFO may be sent, which requires our own acceptedEpoch to be on disk. */
-  get mayAnnounce(): boolean {
-    return this.#stage !== 'promises' && this.#stage !== 'storing-accepted';
   }
 
   /** Why that accepted epoch is implausible, or null. */
@@ -106,7 +101,7 @@ export class LeaderDiscovery {
     if (!hasQuorumOfAll(this.#host.verifiers, (sid) => this.#promised.has(sid))) return;
     this.#epoch = this.#acceptedEpochMax + 1;
     this.#host.reconfig.onEpoch(this.#epoch);
-    this.#enter('storing-accepted');
+    this.#enter('epoch-acks');
     this.#token = this.#host.storage.storeAcceptedEpoch(this.#epoch);
   }
 
@@ -146,13 +141,12 @@ export class LeaderDiscovery {
     return !hasQuorumOfAll(this.#host.verifiers, (sid) => !this.#refused.has(sid));
   }
 
-  /** Handles a completed disk write. Returns true if it has ended a stage. */
+  /** Handles a completed disk write. Returns true if this term was waiting for it. */
   onStored(token: number): boolean {
     if (token !== this.#token) return false;
     this.#token = 0;
     switch (this.#stage) {
-      case 'storing-accepted':
-        this.#enter('epoch-acks');
+      case 'epoch-acks':
         this.#acked.add(this.#host.sid);
         this.#checkAcks();
         break;
@@ -178,6 +172,7 @@ export class LeaderDiscovery {
   }
 
   #checkAcks(): void {
+    if (!this.#acked.has(this.#host.sid)) return;
     if (!hasQuorumOfAll(this.#host.verifiers, (sid) => this.#acked.has(sid))) return;
     if (this.#isHistoryLost) {
       if (!this.#isLossTold) this.#host.log('error', 'Leader', `Cannot lead: ${MOST_VOLUMES_LOST}`);

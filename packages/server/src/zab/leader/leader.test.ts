@@ -30,7 +30,7 @@ function requestOf(opcode: number, body: string): Uint8Array {
   return w.toBytes();
 }
 
-test('the first leader of three sends each message only after its state is on disk', () => {
+test('the first leader of three counts itself only after its state is on disk', () => {
   const fixture = new LeaderFixture();
   const { host } = fixture;
   fixture.leader.onLearnerClosed(fixture.connect());
@@ -39,10 +39,10 @@ test('the first leader of three sends each message only after its state is on di
   const link = fixture.hello(2);
   assert.equal(fixture.leader.epoch, 1);
   assert.deepEqual(host.storage.takeAsked(), ['acceptedEpoch 1']);
-  assert.deepEqual(link.take(), [], 'LEADERINFO waits for acceptedEpoch');
-  fixture.stored();
   assert.deepEqual(link.take(), [`LEADERINFO 100000000 00010000${ZABR}`]);
   fixture.ackEpoch(link, 0, 0);
+  assert.deepEqual(host.storage.takeAsked(), [], 'its own ACK waits for acceptedEpoch');
+  fixture.stored();
   assert.deepEqual(host.storage.takeAsked(), ['sync'], 'the log before the epoch');
   fixture.stored();
   assert.deepEqual(host.storage.takeAsked(), ['currentEpoch 1']);
@@ -208,6 +208,7 @@ test('a malformed packet closes the connection of the learner', () => {
   }
   const fixture = new LeaderFixture();
   const link = fixture.hello(2);
+  fixture.ackEpoch(link, 0, 0);
   fixture.ackEpoch(link, 0, 0);
   assert.match(String(link.closedFor), /too early/);
   const other = fixture.hello(3);

@@ -5,11 +5,11 @@
  * the epoch, `leader-broadcast.ts` sends and commits proposals, and `leader-timers.ts` handles
  * timeouts.
  *
- * The leader persists state before it sends packets. The disk completion handlers `onStored` and
- * `onSynced` implement these rules:
+ * The leader writes to its disk while the learners write to theirs. The disk completion handlers
+ * `onStored` and `onSynced` implement these rules:
  *
- * - The leader sends LEADERINFO only after acceptedEpoch is stored.
- * - The leader's own ACK of NEWLEADER counts only after the log and currentEpoch are stored.
+ * - The leader sends NEWLEADER only after acceptedEpoch is stored and the log is synced.
+ * - The leader's own ACK of NEWLEADER counts only after currentEpoch is stored.
  * - The leader's own ACK of a proposal counts only after the log is synced.
  */
 
@@ -161,11 +161,6 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
     const { stage } = this.#discovery;
     if (stage === 'storing-current') this.#startSynchronization();
     else if (stage === 'done') this.#checkNewLeaderAcks();
-    else {
-      for (const handler of this.handlers.values()) {
-        if (handler.state === 'epoch') this.#sendLeaderInfo(handler);
-      }
-    }
   }
 
   /** See `LeaderBroadcast.sync`. */
@@ -273,7 +268,9 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
       this.drop(handler, strangeHistory(claimed));
       return;
     }
-    if (this.#discovery.mayAnnounce) this.#sendLeaderInfo(handler);
+    for (const waiting of this.epoch < 0 ? [] : this.handlers.values()) {
+      if (waiting.state === 'epoch') this.#sendLeaderInfo(waiting);
+    }
     if (!isOutgrown || !this.#clock.onOutgrown()) return;
     this.#host.onOutgrown(acceptedEpoch);
     const reason = `member ${sid} has accepted epoch ${acceptedEpoch}, which is later than ours`;
