@@ -12,6 +12,7 @@ tests=(node scripts/run-tests.mjs --jobs 2 --minutes 25)
 part "simulation from seed $seed" bash scripts/simulation.sh "$seed" 20
 part "simulation with disk damage from seed $seed" bash scripts/simulation.sh "$seed" 20 --damage
 part "simulation of timing from seed $seed" bash scripts/simulation.sh "$seed" 60 --timing
+part "simulation of scarcity from seed $seed" bash scripts/simulation.sh "$seed" 30 --scarcity
 part 'simulated ensembles' "${tests[@]}" packages/server/src/sim
 part 'mutations' "${tests[@]}" test/slow/mutations
 part 'runner, recipes, damage' "${tests[@]}" test/slow/runner \

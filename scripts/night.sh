@@ -10,6 +10,7 @@ unset NODE_TEST_CONTEXT ZABRA_SAMPLE_SEED
 NIGHT_PARTS='simulation 5,000 simulation seeds
 damage 5,000 simulation seeds with disk damage
 timing 5,000 simulation seeds that check the guarantees about time
+scarcity 5,000 simulation seeds with small limits of memory and disk
 network real servers in network namespaces: blips, partitions, slow links, DNS (peers, root)
 chaos three and five real servers under faults and disk damage, 20 minutes (peers)
 limits servers in control groups of 512 MiB and on small disks, filled up (peers, root)
@@ -45,6 +46,11 @@ night_damage() {
 
 night_timing() {
   part "timing from seed $seed" bash scripts/simulation.sh "$seed" 5000 --timing
+}
+
+night_scarcity() {
+  part "scarcity from seed $seed" bash scripts/simulation.sh "$seed" 5000 --scarcity
+  part 'coverage of scarcity' "${tests[@]}" test/slow/scarcity
 }
 
 night_network() {

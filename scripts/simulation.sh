@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs simulation seeds on all cores: simulation.sh FIRST-SEED COUNT [--damage | --timing].
+# Runs simulation seeds on all cores: simulation.sh FIRST-SEED COUNT [OPTION OF zabra sim].
 # The last line is "N passed, N failed", counting seeds. A run that does not finish fails,
 # regardless of its output.
 set -euo pipefail

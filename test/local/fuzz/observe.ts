@@ -1,6 +1,6 @@
 /** Reads the server's current state of a connection, in which the next message will arrive. */
 
-import type { ClientConnection } from '#server/peer/clients/client-connection.js';
+import { type ClientConnection, Wait } from '#server/peer/clients/client-connection.js';
 import type { FuzzClient } from './fuzz-client.ts';
 
 export type StateName =
@@ -47,7 +47,7 @@ export function observe({ connection, label }: FuzzClient, isServing: boolean): 
   if (state === 'connecting' || session === null) {
     return label === 'session being renewed' ? 'session being renewed' : 'session being created';
   }
-  if (connection.throttled) return 'throttled';
+  if (connection.wait === Wait.QUEUE) return 'throttled';
   if (connection.pauseReading) return 'not reading';
   if (queue.length > 0) {
     if (queue.peek()?.kind === 'held') return 'held';

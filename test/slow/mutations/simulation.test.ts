@@ -11,6 +11,7 @@ import path from 'node:path';
 import { describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { MUTATIONS, type Mutation, SEEDS_QUICK } from '#server/sim/mutations.test-kit.js';
+import { SCARCITY_MUTATIONS } from '#server/sim/scarcity/mutations.test-kit.js';
 import { TIMING_MUTATIONS } from '#server/sim/timing/mutations.test-kit.js';
 import { oneIn } from '../../integration/process/sampled.ts';
 import { ROOT } from '../../integration/process/server-process.ts';
@@ -36,13 +37,17 @@ function mutatedCopy(mutation: Mutation): string {
   return root;
 }
 
+function simulationOf({ hasTiming, hasScarcity, hasDamage }: Mutation): [string, string] {
+  if (hasTiming) return ['timing/timing-run.js', 'simulateTiming'];
+  if (hasScarcity) return ['scarcity/scarcity-run.js', 'simulateScarcity'];
+  return ['simulation.js', hasDamage ? 'simulateDamage' : 'simulate'];
+}
+
 /** Runs seeds in a process of its own until one fails; null when none does. */
 function hunt(root: string, mutation: Mutation): Found | null {
-  const { seeds, firstSeed = 1, hasDamage, hasCrashes, hasTiming } = mutation;
+  const { seeds, firstSeed = 1, hasCrashes } = mutation;
   const plans = pathToFileURL(path.join(root, 'dist/sim/quiet-plan.test-kit.js')).href;
-  const [file, name] = hasTiming
-    ? ['timing/timing-run.js', 'simulateTiming']
-    : ['simulation.js', hasDamage ? 'simulateDamage' : 'simulate'];
+  const [file, name] = simulationOf(mutation);
   const simulation = pathToFileURL(path.join(root, 'dist/sim', file)).href;
   const script = `
     import { ${name} as simulate } from ${JSON.stringify(simulation)};
@@ -62,7 +67,7 @@ function hunt(root: string, mutation: Mutation): Found | null {
 
 /** `ZABRA_NIGHT=1` also runs the mutations that take long to detect. */
 const isNight = process.env['ZABRA_NIGHT'] === '1';
-const all = [...MUTATIONS, ...TIMING_MUTATIONS];
+const all = [...MUTATIONS, ...TIMING_MUTATIONS, ...SCARCITY_MUTATIONS];
 const wanted = all.filter(({ seeds }) => isNight || seeds <= SEEDS_QUICK);
 
 describe('simulate, with an injected bug', () => {

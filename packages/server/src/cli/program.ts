@@ -289,6 +289,7 @@ function addOthers(program: Command): void {
     .option('--count <number>', 'Number of simulations to run, with consecutive seeds', '1')
     .option('--damage', 'Also corrupt files on the simulated disks')
     .option('--timing', 'Check the guarantees about time, with one fault after another')
+    .option('--scarcity', 'Check the guarantees about overload, with little memory and disk')
     .option('--trace', 'Print every event')
     .action(async (options: SimArguments) => (await import('./sim-main.ts')).runSim(options));
   withExamples(sim, ['zabra sim --seed 1 --count 100']);

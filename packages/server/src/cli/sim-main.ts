@@ -6,6 +6,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { orElse } from '../config/attempt.ts';
+import { simulateScarcity } from '../sim/scarcity/scarcity-run.ts';
 import { type RunCounts, type RunResult, simulate, simulateDamage } from '../sim/simulation.ts';
 import { simulateTiming, type TimingResult } from '../sim/timing/timing-run.ts';
 import type { TraceListener } from '../sim/trace.ts';
@@ -22,9 +23,13 @@ export interface SimArguments {
   readonly damage?: boolean;
   /** Checks the guarantees about time instead. */
   readonly timing?: boolean;
+  /** Checks the guarantees about overload instead. */
+  readonly scarcity?: boolean;
 }
 
-const USAGE = 'Usage: zabra sim --seed <number> [--count <number>] [--damage | --timing] [--trace]';
+const USAGE =
+  'Usage: zabra sim --seed <number> [--count <number>] ' +
+  '[--damage | --timing | --scarcity] [--trace]';
 const EXIT_VIOLATION = 1;
 /** Progress is printed once per this many seeds. */
 const PROGRESS_SEEDS = 100;
@@ -40,9 +45,11 @@ interface Kind<C extends Counts> {
 }
 
 export function runSim(options: SimArguments): void {
-  const { damage, timing } = options;
-  if (damage === true && timing === true) fail(USAGE, EXIT_INVALID);
-  else if (timing === true) {
+  const { damage, timing, scarcity } = options;
+  if ([damage, timing, scarcity].filter(Boolean).length > 1) fail(USAGE, EXIT_INVALID);
+  else if (scarcity === true) {
+    runSeeds(options, { option: ' --scarcity', run: simulateScarcity, describe: describeScarcity });
+  } else if (timing === true) {
     runSeeds(options, { option: ' --timing', run: simulateTiming, describe: describeEpisodes });
   } else if (damage === true) {
     runSeeds(options, { option: ' --damage', run: simulateDamage, describe: describeTotal });
@@ -93,6 +100,14 @@ function describeFailure(
     `  rerun: npm run sim -- --seed ${seed}${option} --trace`,
   ];
   return `${lines.join('\n')}\n`;
+}
+
+function describeScarcity(total: Counts): string[] {
+  const [writes, watches] = [total['zabra_refused_writes'], total['zabra_refused_watches']];
+  return [
+    `  refused       ${writes} writes, ${watches} watches`,
+    `  evicted       ${total['zabra_evicted_clients']} clients`,
+  ];
 }
 
 function describeEpisodes(total: TimingResult['counts']): string[] {

@@ -1,20 +1,29 @@
-/** Tests the collection on demand against the real garbage collector. */
+/** Tests the watch against the real garbage collector. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import type { MemorySample } from '../peer/headroom/memory-headroom.ts';
-import { watchMemory } from './memory-watch.ts';
+import v8 from 'node:v8';
+import type { MemoryLimit } from '../peer/overload/budget.ts';
+import { MemoryWatch } from './memory-watch.ts';
 
 const MIB = 1 << 20;
 
-it('has released unused buffers by the time that reclaim returns', () => {
-  const buffers = [1, 2, 3].map((value) => new Uint8Array(48 * MIB).fill(value));
-  const samples: MemorySample[] = [];
-  watchMemory(1000 * MIB, { connectionCount: 0, onMemory: (sample) => samples.push(sample) });
+it('lowers the capacity for live buffers, and frees them as soon as they are garbage', () => {
+  const limits: MemoryLimit[] = [];
+  const onMemoryLimit = (limit: MemoryLimit) => void limits.push(limit);
+  const server = { connectionCount: 0, storedBytes: 100 * MIB, throughputBytes: 0, onMemoryLimit };
+  const watch = new MemoryWatch(256 * MIB, server);
+  const fill = () => [1, 2, 3, 4, 5].map((value) => new Uint8Array(48 * MIB).fill(value));
+  const buffers = fill();
+  server.throughputBytes += 240 * MIB;
+  watch.afterTurn(1);
+  assert.deepEqual(
+    limits.map(({ ceilingBytes = 0 }) => ceilingBytes < 100 * MIB),
+    [false, true],
+  );
+  assert.ok(watch.isShort);
   buffers.length = 0;
-  const [before] = samples;
-  const after = before?.reclaim?.();
-  assert.ok(before && after);
-  const size = process.platform === 'linux' ? 'residentBytes' : 'allocatedBytes';
-  assert.ok(after[size] < before[size] - 120 * MIB, `${before[size]} to ${after[size]} bytes`);
+  buffers.push(new Uint8Array(16 * MIB).fill(1));
+  watch.afterTurn(1000);
+  assert.ok(v8.getHeapStatistics().external_memory < 48 * MIB);
 });

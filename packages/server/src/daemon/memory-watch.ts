@@ -1,8 +1,6 @@
 /**
- * Measures the memory use of the server process periodically, so that the server can react before
- * memory runs out. Near the memory limit, this code measures more often and forces garbage
- * collections. V8 does not know how little memory is left, so it might otherwise free unused
- * buffers too late. After a collection, the freed memory is returned to the operating system.
+ * Watches the size of the server process, which the core knows nothing about (ADR 49). It passes
+ * the memory limit to the core, and carries out the decisions of `backstop.ts`.
  */
 
 import fs from 'node:fs';
@@ -13,29 +11,20 @@ import vm from 'node:vm';
 import { orElse } from '../config/attempt.ts';
 import { memoryLimitBytes } from '../host/memory-limit.ts';
 import { trimMemory } from '../io/memory-trim.ts';
-import type { MemorySample } from '../peer/headroom/memory-headroom.ts';
-import { CollectionSchedule } from './collection-schedule.ts';
-import { TrimSchedule } from './trim-schedule.ts';
-
-const FAR_MS = 250;
-const NEAR_MS = 25;
-/** How often the limit is reread, because a container can be resized while it runs. */
-const LIMIT_MS = 5000;
-/** Above this fraction of the limit, samples are taken every NEAR_MS. */
-const NEAR_PART = 0.5;
-/** With at least this memory limit, the server spends some tens of MiB to gain speed. */
-const ROOMY_BYTES = 1 << 30;
-/** The kernel's memory for an idle connection, which counts towards a control group's limit. */
-const SOCKET_BYTES = 4096;
+import { GRACE_MS, MARGIN_PART, SAMPLE_MS, SOCKET_BYTES } from '../ops/tuning.ts';
+import type { MemoryLimit } from '../peer/overload/budget.ts';
+import { Backstop, lineOf, type ProcessSample } from './backstop.ts';
 
 interface Watched {
   readonly connectionCount: number;
-  onMemory(sample: MemorySample): void;
+  readonly storedBytes: number;
+  readonly throughputBytes: number;
+  onMemoryLimit(limit: MemoryLimit): void;
 }
 
-/** Whether the memory limit is high enough to spend memory on speed. */
+/** Whether the memory limit is high enough to spend some tens of MiB on speed. */
 export function hasSpareMemory(configuredBytes: number): boolean {
-  return limitOf(configuredBytes).limitBytes >= ROOMY_BYTES;
+  return limitOf(configuredBytes).limitBytes >= 2 ** 30;
 }
 
 function tradeMemoryForSpeed(): void {
@@ -46,58 +35,67 @@ function tradeMemoryForSpeed(): void {
   v8.setFlagsFromString('--max-inlined-bytecode-size-cumulative=3000');
 }
 
-/**
- * `configuredBytes` is `zabra.memoryLimit`, 0 if it is not set. The first sample is synchronous.
- * Returns a function that measures the free bytes between samples.
- */
-export function watchMemory(configuredBytes: number, server: Watched): () => number {
-  let limit = limitOf(configuredBytes);
-  if (hasSpareMemory(configuredBytes)) tradeMemoryForSpeed();
-  let limitAtMs = performance.now();
-  const collections = new CollectionSchedule();
-  const trims = new TrimSchedule();
-  const heapLimitBytes = v8.getHeapStatistics().heap_size_limit;
-  const partOf = (bytes: number): number => bytes / limit.limitBytes;
-  const measure = (): MemorySample => ({ ...limit, ...usageOf(server), heapLimitBytes, reclaim });
-  const collect = (alsoTrims: boolean): MemorySample => {
-    const startMs = performance.now();
-    collectGarbage();
-    if (alsoTrims) trimMemory();
-    const sample = measure();
-    collections.onCollected(partOf(sample.allocatedBytes), startMs, performance.now());
-    return sample;
-  };
-  const reclaim = () => (collections.isAllowed(performance.now()) ? collect(true) : null);
-  const look = (): void => {
-    const nowMs = performance.now();
-    if (nowMs > limitAtMs + LIMIT_MS) [limit, limitAtMs] = [limitOf(configuredBytes), nowMs];
-    let sample = measure();
-    const part = partOf(sample.residentBytes);
-    if (collections.isDue(part, partOf(sample.allocatedBytes), nowMs)) sample = collect(false);
-    if (trims.isDue(part, nowMs)) {
-      const startMs = performance.now();
-      trimMemory();
-      sample = measure();
-      trims.onTrimmed(partOf(sample.residentBytes), startMs, performance.now());
+export class MemoryWatch {
+  readonly #configuredBytes: number;
+  readonly #server: Watched;
+  readonly #backstop = new Backstop();
+  readonly #heapBytes = v8.getHeapStatistics().heap_size_limit;
+  #limit: MemoryLimit;
+  /** A container can be resized while it runs, so its limit is read again at this time. */
+  #limitAtMs = 0;
+  #lookAtMs = 0;
+  #lookAtThroughput = 0;
+
+  /** `configuredBytes` is `zabra.memoryLimit`, or 0. */
+  constructor(configuredBytes: number, server: Watched) {
+    this.#configuredBytes = configuredBytes;
+    this.#server = server;
+    this.#limit = limitOf(configuredBytes);
+    if (hasSpareMemory(configuredBytes)) tradeMemoryForSpeed();
+    this.afterTurn(0);
+  }
+
+  /** Measures whether the process is close to its limit right now. */
+  get isShort(): boolean {
+    return this.#sample().residentBytes > lineOf(this.#limit.limitBytes);
+  }
+
+  afterTurn(nowMs: number): void {
+    const [server, backstop] = [this.#server, this.#backstop];
+    if (nowMs < this.#lookAtMs && server.throughputBytes < this.#lookAtThroughput) return;
+    if (nowMs >= this.#limitAtMs) {
+      this.#limit = limitOf(this.#configuredBytes);
+      this.#limitAtMs = nowMs + GRACE_MS / 2;
     }
-    server.onMemory(sample);
-    setTimeout(look, part > NEAR_PART ? NEAR_MS : FAR_MS).unref();
-  };
-  look();
-  return () => limit.limitBytes - usageOf(server).residentBytes;
+    let sample = this.#sample();
+    const startMs = performance.now();
+    if (backstop.wantsCollection(sample, startMs)) {
+      collectGarbage();
+      trimMemory();
+      sample = this.#sample();
+      backstop.onCollected(sample, startMs, performance.now());
+    }
+    backstop.onSample(sample, server.storedBytes);
+    const { ceilingBytes } = backstop;
+    server.onMemoryLimit({ ...this.#limit, ceilingBytes, heapBytes: this.#heapBytes });
+    const { residentBytes, limitBytes } = sample;
+    this.#lookAtMs = nowMs + SAMPLE_MS * (residentBytes > limitBytes / 2 ? 1 : 10);
+    this.#lookAtThroughput = server.throughputBytes + limitBytes * MARGIN_PART;
+  }
+
+  #sample(): ProcessSample {
+    const { total_physical_size: heapBytes, external_memory: bufferBytes } = v8.getHeapStatistics();
+    const residentBytes = privateBytes() + this.#server.connectionCount * SOCKET_BYTES;
+    const { limitBytes } = this.#limit;
+    return { limitBytes, residentBytes, allocatedBytes: heapBytes + bufferBytes };
+  }
 }
 
-function limitOf(configuredBytes: number): Pick<MemorySample, 'limitBytes' | 'source'> {
+function limitOf(configuredBytes: number): MemoryLimit {
   if (configuredBytes > 0) return { limitBytes: configuredBytes, source: 'zabra.memoryLimit' };
   const limitBytes = memoryLimitBytes();
   const owner = limitBytes < os.totalmem() ? "the container's limit" : "the machine's memory";
   return { limitBytes, source: `${owner}; zabra.memoryLimit overrides it` };
-}
-
-function usageOf(server: Watched): Pick<MemorySample, 'residentBytes' | 'allocatedBytes'> {
-  const { total_physical_size: heapBytes, external_memory: bufferBytes } = v8.getHeapStatistics();
-  const residentBytes = privateBytes() + server.connectionCount * SOCKET_BYTES;
-  return { residentBytes, allocatedBytes: heapBytes + bufferBytes };
 }
 
 /** The resident size, on Linux without mapped files: the kernel can reclaim those. */

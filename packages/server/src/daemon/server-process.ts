@@ -38,7 +38,7 @@ import type { LogLevel } from '../peer/api/ready.ts';
 import { AUDIT_SOURCE, auditServer } from '../peer/clients/audit-log.ts';
 import { Peer } from '../peer/peer.ts';
 import { SLAB_BYTES_MAX } from '../tree/slabs.ts';
-import { hasSpareMemory, watchMemory } from './memory-watch.ts';
+import { hasSpareMemory, MemoryWatch } from './memory-watch.ts';
 
 type Tail<T extends readonly unknown[]> = T extends readonly [unknown, ...infer R] ? R : never;
 
@@ -63,7 +63,7 @@ export class ServerProcess {
   readonly #health: HealthServer | null;
   /** The Prometheus port and the AdminServer. Their failures do not stop the server. */
   readonly #extras: readonly Extra[];
-  #freeBytes = (): number => Infinity;
+  #memory: MemoryWatch | null = null;
   /** Set when the process is asked to stop, which can be long before `stop`. */
   isStopping = false;
 
@@ -107,8 +107,9 @@ export class ServerProcess {
         ...edge,
         gate,
         prefaces: serverPrefaces(edge, log, this.#peer.tlsStats),
-        freeBytes: () => this.#freeBytes(),
+        isMemoryShort: () => this.#memory?.isShort === true,
       },
+      afterTurn: (nowMs) => this.#memory?.afterTurn(nowMs),
       onEvents: log,
       onExit,
     });
@@ -125,7 +126,7 @@ export class ServerProcess {
     await this.#openKerberos();
     await watchOpenFiles((count, countMax) => this.#peer.onOpenFiles(count, countMax));
     await watchDiskSpace(directories, (spaces) => this.#peer.onDiskSpace(spaces));
-    this.#freeBytes = watchMemory(this.#settings.edge.memoryLimitBytes, this.#peer);
+    this.#memory = new MemoryWatch(this.#settings.edge.memoryLimitBytes, this.#peer);
     const isServing = () => this.#peer.status().serving;
     removeMarkerInTime(directories, isServing, (message) => this.#say('warn', 'Peer', message));
     if (this.#health !== null) {

@@ -50,6 +50,8 @@ export interface LoopParts {
   readonly sasl: SaslWorld | null;
   readonly clock: Clock;
   readonly network: NetworkOptions;
+  /** Called after each turn's output was sent, with the time at which the turn began. */
+  readonly afterTurn?: (nowMs: number) => void;
   /** All events of one turn, in order. */
   readonly onEvents: (events: readonly LogEvent[]) => void;
   /** Called once and last, after the state machine has stopped and its output was sent. */
@@ -194,6 +196,7 @@ export class Loop implements NetworkEvents {
     this.#machine.endTurn();
     this.#isTurnOpen = false;
     this.#drain();
+    this.#parts.afterTurn?.(this.#nowMs);
     if (this.#ended.length === 0) return;
     for (const connection of this.#ended.splice(0)) {
       const isOver = !connection.isClosing && !connection.output.isAnswering;

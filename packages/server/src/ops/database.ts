@@ -15,6 +15,7 @@ import { KeeperNodes } from './keeper-nodes.ts';
 import { isPermitted } from './permission.ts';
 import { QuotaUsage } from './quota-usage.ts';
 import type { Hashes, ReconfigValidator, StateOptions } from './state-options.ts';
+import { ACL_ENTRY_BYTES, OBJECT_BYTES } from './tuning.ts';
 import { WatchEvents } from './watch-events.ts';
 
 /**
@@ -24,9 +25,7 @@ const ZNODE_SNAPSHOT_BYTES = 76;
 const SESSION_SNAPSHOT_BYTES = 12;
 /** A log entry's size without the path: checksum, length, header, digest and end marker. */
 const DELETE_LOG_BYTES = 64;
-/** Approximate heap sizes of a session, an ACL entry and an ACL's text. */
-const SESSION_BYTES = 400;
-export const ACL_ENTRY_BYTES = 200;
+/** The text of an ACL is on the heap in its entries and in its key. */
 export const ACL_TEXT_COPIES = 2;
 
 /** Returns the memory used by a tree, including its ACLs. */
@@ -45,14 +44,9 @@ export class Database {
   /** Called for each ephemeral that is deleted with its session, for the audit log. */
   onEphemeralGone: ((ownerHi: number, ownerLo: number, path: string) => void) | null = null;
   /** Whether memory allows this many more watches, whose paths have this many bytes together. */
-  admitsWatches: (
-    watcherId: number,
-    pathBytes: number,
-    count: number,
-    isRestored: boolean,
-  ) => boolean = () => true;
-  /** Whether memory allows an encoded child list of that size. */
-  admitsBuffer: (bytes: number) => boolean = () => true;
+  admitsWatches: (watcherId: number, pathBytes: number, count: number) => boolean = () => true;
+  /** Whether memory allows a reply, or a child list that replies share, of that size. */
+  admitsBuffer: (bytes: number, isList: boolean) => boolean = () => true;
   /**
    * Called when a write reaches a limit. `kind` is a constant; `subject` distinguishes warnings.
    */
@@ -85,7 +79,7 @@ export class Database {
 
   /** The memory used by the tree and the sessions. */
   get dataBytes(): number {
-    return treeBytesOf(this.tree) + this.sessions.size * SESSION_BYTES;
+    return treeBytesOf(this.tree) + this.sessions.size * OBJECT_BYTES;
   }
 
   /** The size that a snapshot would have now, approximately. */

@@ -1,7 +1,7 @@
 /**
  * Demand: classifies a client's write request by the memory and disk space that it needs. A server
  * that is short of memory or disk space can then reject the costly classes of writes and still
- * accept the cheaper classes (ADR 33).
+ * accept the cheaper classes (ADR 49).
  *
  * Each write is classified twice. First, the server that receives the write from the client
  * classifies it against the committed tree. Then the leader classifies the write again, taking the
@@ -16,12 +16,18 @@ import {
   JuteReader,
   OpCode,
 } from '@zabra/protocol';
-import { BLOCK_DATA_BYTES_MAX } from '../tree/record-layout.ts';
 import { skipAcl } from './acl-memo.ts';
 import { AclWeight } from './acl-weight.ts';
 import type { Database } from './database.ts';
 import type { PendingChanges } from './pending-changes.ts';
 import type { OpRequest } from './request.ts';
+import {
+  OBJECT_BYTES,
+  RESERVE_EPHEMERALS,
+  SMALL_ACL_ENTRIES,
+  SMALL_BYTES,
+  ZNODE_BYTES,
+} from './tuning.ts';
 
 /** Bit flags, so that a set of refused demands fits in one number. Members exchange such sets. */
 export const Demand = {
@@ -37,25 +43,13 @@ export const Demand = {
   RESERVE: 8,
   /** Deletes of existing znodes, which are rejected only if the log write would fail. */
   DELETION: 16,
-  /** Adds data and frees as much elsewhere. Fragmentation may still increase memory use. */
-  EXCHANGE: 32,
 } as const;
 
-/** The maximum size of a small request. */
-export const SMALL_BYTES_MAX = 2048;
-/** The maximum number of new ACL entries in a small request. */
-export const SMALL_ACL_ENTRIES_MAX = 16;
-/** A session with this many ephemerals may be what is filling the server, so it gets no reserve. */
-export const RESERVE_EPHEMERALS_MAX = 1000;
-/** The approximate memory of a znode, excluding its path and data. */
-export const ZNODE_BYTES = 160;
+/** In a follower's report: its data may not grow, whatever room the others have. 32 is retired. */
+export const OUT_OF_MEMORY = 64;
 
-/** Memory of a znode with a change in flight, approximately. */
-const PENDING_ZNODE_BYTES = 400;
 /** The length prefixes of the path and data in a request. */
 const LENGTHS_BYTES = 8;
-/** Data that shrinks by this factor needs little new memory, even if the old is not reusable. */
-const HARMLESS_SHRINK = 16;
 
 const PATH_OPCODES: ReadonlySet<number> = new Set([
   OpCode.delete,
@@ -87,19 +81,16 @@ export function demandOf(
   } else if (opcode === OpCode.multi) tally.addMulti();
   else if (!tally.add(opcode, false)) return Demand.ESSENTIAL;
   const isSmall =
-    end - start + acls.expansionBytes <= SMALL_BYTES_MAX &&
-    acls.newEntryCount <= SMALL_ACL_ENTRIES_MAX;
+    end - start + acls.expansionBytes <= SMALL_BYTES && acls.newEntryCount <= SMALL_ACL_ENTRIES;
   if (opcode === OpCode.setACL) return isSmall ? Demand.RESERVE : Demand.GROWING;
   if (tally.growthBytes + acls.memoryBytes > 0) {
-    const hasReserve = database.tree.ephemeralCount(sessionHi, sessionLo) < RESERVE_EPHEMERALS_MAX;
+    const hasReserve = database.tree.ephemeralCount(sessionHi, sessionLo) < RESERVE_EPHEMERALS;
     const isTransient = tally.createsTransient && !tally.createsLasting;
     return isSmall && isTransient && hasReserve ? Demand.RESERVE : Demand.GROWING;
   }
   if (tally.growthBytes < 0 && tally.isDeletion) return Demand.DELETION;
   // Whether other operations offset a growing one is only estimated. The reserve bounds the error.
-  const ofParts = tally.hasGrowingPart ? Demand.RESERVE | Demand.EXCHANGE : 0;
-  const ofMove = tally.movesData ? Demand.EXCHANGE : 0;
-  return (isSmall ? Demand.NEUTRAL : Demand.BULKY) | ofParts | ofMove;
+  return (isSmall ? Demand.NEUTRAL : Demand.BULKY) | (tally.hasGrowingPart ? Demand.RESERVE : 0);
 }
 
 /** The number of operations in a multi; 0 for any other request. */
@@ -121,17 +112,17 @@ export function hiddenBytesOf(database: Database, request: OpRequest): number {
   const reader = new JuteReader(end - start).reset(buffer, start, end);
   const tally = new Tally(database, null, reader, null);
   const partCount = opcode === OpCode.multi ? tally.addMulti() : Number(tally.add(opcode, false));
-  const partBytes = partCount * PENDING_ZNODE_BYTES;
+  const partBytes = partCount * OBJECT_BYTES;
   if (database.keeper === null || tally.recursiveCount === 0) return partBytes;
   const { txnBytesMax = JUTE_BYTES_MAX_DEFAULT } = database.options;
   const count = Math.min(tally.recursiveCount, database.tree.nodes.count);
   // The paths are in the transaction and in the pending znodes.
-  return partBytes + 2 * txnBytesMax + count * PENDING_ZNODE_BYTES;
+  return partBytes + 2 * txnBytesMax + count * OBJECT_BYTES;
 }
 
 function sessionBytesOf({ tree }: Database, { sessionHi, sessionLo }: OpRequest): number {
   const count = tree.ephemeralCount(sessionHi, sessionLo);
-  return 2 * tree.ephemeralPathBytes(sessionHi, sessionLo) + count * PENDING_ZNODE_BYTES;
+  return 2 * tree.ephemeralPathBytes(sessionHi, sessionLo) + count * OBJECT_BYTES;
 }
 
 /** Returns the memory needed to close one large session: a pending znode per ephemeral's parent. */
@@ -139,7 +130,7 @@ export function closingBytesOf({ tree }: Database): number {
   const count = tree.totalEphemeralCount;
   const parentCount = Math.min(count, tree.nodes.count - count);
   // A parent's path is a slice that retains one child's path, at up to two bytes per character.
-  return parentCount * PENDING_ZNODE_BYTES + 2 * tree.ephemeralPathBytesBound(parentCount);
+  return parentCount * OBJECT_BYTES + 2 * tree.ephemeralPathBytesBound(parentCount);
 }
 
 class Tally {
@@ -147,8 +138,6 @@ class Tally {
   recursiveCount = 0;
   growthBytes = 0;
   hasGrowingPart = false;
-  /** Whether data moves from an extent into a slab, which cannot use the gap that is left. */
-  movesData = false;
   /** Whether the write creates a znode that is deleted automatically. */
   createsTransient = false;
   createsLasting = false;
@@ -214,10 +203,6 @@ class Tally {
     const before = this.#replace(path, dataBytes, after, 0);
     this.growthBytes += after - before;
     this.isDeletion = false;
-    this.movesData ||=
-      before > BLOCK_DATA_BYTES_MAX &&
-      after <= BLOCK_DATA_BYTES_MAX &&
-      after * HARMLESS_SHRINK > before;
   }
 
   #addCreate(opcode: number, start: number, exists: boolean): void {

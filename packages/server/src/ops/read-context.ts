@@ -19,6 +19,7 @@ import { CACHED_CHILDREN_MIN } from '../tree/child-lists.ts';
 import type { WatchMode } from '../tree/watch-mode.ts';
 import type { Database } from './database.ts';
 import type { OpRequest } from './request.ts';
+import { READ_BYTES, WAIT_PART } from './tuning.ts';
 import type { Watcher } from './watcher.ts';
 
 /** Copying a shorter list is faster than sending it as a separate buffer. */
@@ -37,9 +38,6 @@ const NO_REQUEST: OpRequest = {
   end: 0,
   identities: [],
 };
-
-/** Buffers up to this size need no memory check, because the overall output limit covers them. */
-const SMALL_BUFFER_BYTES = 2 << 20;
 
 /** Larger than any reply, and still a small integer for V8. */
 export const ANY_BYTES = 2 ** 30 - 1;
@@ -69,8 +67,6 @@ export class ReadContext {
   readonly #replyBytesMax: number;
   /** Where the reply begins in its writer. */
   #replyStart = 0;
-  /** The size up to which the writer's buffer may grow without a memory check. */
-  #admittedBytes = 0;
 
   constructor(database: Database) {
     this.database = database;
@@ -85,7 +81,6 @@ export class ReadContext {
     this.request = request;
     this.watcher = watcher;
     this.#replyStart = w.position;
-    this.#admittedBytes = Math.max(w.buffer.length, SMALL_BUFFER_BYTES);
     this.cost = 0;
     this.isOutOfMemory = false;
     this.#checkedAclId = null;
@@ -96,15 +91,12 @@ export class ReadContext {
    * reads that collect many znodes must check before each one.
    */
   isTooLong(w: JuteWriter): boolean {
-    const bytesMax = Math.min(this.#replyBytesMax, this.database.replyRoomBytes);
-    // The buffers of earlier replies may not be collected yet.
-    if (w.buffer.length > this.#admittedBytes) {
-      this.#admittedBytes = w.buffer.length;
-      this.isOutOfMemory ||= !this.database.admitsBuffer(w.buffer.length);
-    }
+    const { database } = this;
     const bytes = w.position - this.#replyStart;
-    this.isOutOfMemory ||= bytes > this.bytesAllowed;
-    return this.isOutOfMemory || bytes > bytesMax;
+    if (bytes > Math.min(this.#replyBytesMax, database.replyRoomBytes)) return true;
+    this.isOutOfMemory ||=
+      bytes > this.bytesAllowed || (bytes > READ_BYTES && !database.admitsBuffer(bytes, false));
+    return this.isOutOfMemory;
   }
 
   /** Logs which limit a reply has exceeded, and returns the error code. */
@@ -175,10 +167,12 @@ export class ReadContext {
       return ErrorCode.MARSHALLINGERROR;
     }
     if (bytes > this.bytesAllowed) return ErrorCode.OPERATIONTIMEOUT;
-    if (bytes <= database.replyRoomBytes) return ErrorCode.OK;
-    if (!SHARING.includes(this.request.opcode)) return this.refuseLongReply();
+    if (bytes <= database.replyRoomBytes * WAIT_PART) return ErrorCode.OK;
+    if (!SHARING.includes(this.request.opcode)) {
+      return bytes > database.replyRoomBytes ? this.refuseLongReply() : ErrorCode.OK;
+    }
     if (childLists.find(ref) !== null) return ErrorCode.OK;
-    if (!database.admitsBuffer(bytes)) return ErrorCode.OPERATIONTIMEOUT;
+    if (!database.admitsBuffer(bytes, true)) return ErrorCode.OPERATIONTIMEOUT;
     this.willVisit(nodes.childCount(ref));
     const list = new JuteWriter(bytes);
     nodes.writeChildren(ref, list);
@@ -213,7 +207,7 @@ export class ReadContext {
     const { buffer } = this.reader;
     const { watcherId } = this.watcher;
     const { watches } = this.database;
-    this.isOutOfMemory ||= !this.database.admitsWatches(watcherId, this.pathLength, 1, false);
+    this.isOutOfMemory ||= !this.database.admitsWatches(watcherId, this.pathLength, 1);
     if (this.isOutOfMemory) return;
     // Invalid UTF-8 has several encodings of one string, and watches are removed by string.
     if (isAscii(buffer, this.pathStart, this.pathEnd)) {

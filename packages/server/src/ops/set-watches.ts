@@ -22,12 +22,8 @@ import { SEQUENCE_MAX } from '../tree/large-parents.ts';
 import { WatchMode } from '../tree/watch-mode.ts';
 import type { ReadOperation } from './operation.ts';
 import type { ReadContext } from './read-context.ts';
+import { LIGHT_BYTES, ZNODE_BYTES } from './tuning.ts';
 import type { Watcher } from './watcher.ts';
-
-/** Temporary memory for one path: its string, and its event in a buffer that doubles. */
-const PATH_BYTES = 160;
-/** Clients send batches of 128 KiB, which usually have fewer paths. */
-const FEW_PATHS_MAX = 10_000;
 
 function read(c: ReadContext, hasPersistent: boolean): number {
   const r = c.reader;
@@ -46,9 +42,9 @@ function read(c: ReadContext, hasPersistent: boolean): number {
   const count = lists.reduce((sum, list) => sum + (list?.length ?? 0), 0);
   const bytes = c.request.end - c.request.start;
   c.cost += count;
-  const hasBuffer = count <= FEW_PATHS_MAX || c.database.admitsBuffer(bytes + count * PATH_BYTES);
-  c.isOutOfMemory =
-    count > 0 && !(hasBuffer && c.database.admitsWatches(watcherId, bytes, count, true));
+  // Each path becomes a string, and perhaps an event.
+  const hasBuffer = bytes <= LIGHT_BYTES || c.database.admitsBuffer(count * ZNODE_BYTES, false);
+  c.isOutOfMemory = count > 0 && !(hasBuffer && c.database.admitsWatches(watcherId, bytes, count));
   if (c.isOutOfMemory) return ErrorCode.OK;
   // As in Apache, a null list is detected only when it is processed.
   if (data === null) return ErrorCode.MARSHALLINGERROR;

@@ -13,6 +13,7 @@
 import type { Acl } from '@zabra/protocol';
 import type { WatchSite, WatchTable } from '../tree/watch-table.ts';
 import { FiringIndex } from './firing-index.ts';
+import * as Tuning from './tuning.ts';
 
 /** One change of one path. */
 export interface Firing {
@@ -31,20 +32,8 @@ interface Cursor {
   next: number;
 }
 
-/** Costs in units of about 25 ns: a lookup, an event, and the write to a notified watcher. */
-const LOOK_COST = 1;
-const EVENT_COST = 16;
-const WRITE_COST = 300;
-/** The budget of one turn: about 0.2 ms, or three times that in cold code. */
-const TURN_COST = 8_000;
-/** If a round takes longer than this, its budget per turn doubles, repeatedly up to a limit. */
-const DOUBLING_MS = 1000;
-const DOUBLINGS_MAX = 6;
-const PROBED_CHANGES = 256;
-/** The memory of one change, including its site and its index entry. */
-const FIRING_BYTES = 400;
-/** The memory of one ACL entry without its ID. */
-const ACL_ENTRY_BYTES = 100;
+/** Costs are in lookups of a watch. */
+const { EVENT_LOOKUPS: EVENT_COST } = Tuning;
 
 export class WatchBacklog {
   /** Called with the number of watches or changes that are examined without an event. */
@@ -75,7 +64,7 @@ export class WatchBacklog {
   constructor(
     watches: WatchTable,
     tell: (watcherId: number, firing: Firing) => void,
-    costMax = TURN_COST,
+    costMax = 2 * Tuning.TURN_EVENTS * EVENT_COST,
   ) {
     this.#watches = watches;
     this.#tell = tell;
@@ -108,19 +97,19 @@ export class WatchBacklog {
     this.#pathLength += path.length;
     if (acl === null || this.#acls.has(acl)) return;
     this.#acls.add(acl);
-    for (const { id } of acl) this.#aclBytes += ACL_ENTRY_BYTES + (id?.length ?? 0);
+    for (const { id } of acl) this.#aclBytes += Tuning.ACL_ENTRY_BYTES / 2 + (id?.length ?? 0);
   }
 
   /** The backlog's approximate heap size. */
   get bytes(): number {
-    return this.#firings.length * FIRING_BYTES + this.#pathLength + this.#aclBytes;
+    return this.#firings.length * Tuning.OBJECT_BYTES + this.#pathLength + this.#aclBytes;
   }
 
   /** Delivers all pending events, regardless of the budget. */
   flush(): void {
     for (const cursor of this.#cursors.values()) {
       // Deliver a few events first, so a flooded watcher is closed before the rest are collected.
-      const probeEnd = Math.min(this.#end, cursor.next + PROBED_CHANGES);
+      const probeEnd = Math.min(this.#end, cursor.next + Tuning.TURN_EVENTS);
       while (cursor.next < probeEnd && !cursor.hasLeft) this.#meet(cursor, cursor.next++, 0);
       if (!cursor.hasLeft) this.#advance(cursor, Number.POSITIVE_INFINITY);
     }
@@ -174,10 +163,13 @@ export class WatchBacklog {
     return this.#first + this.#firings.length;
   }
 
+  /** The longer a round takes, the more of each turn it gets. */
   #turnCost(nowMs: number): number {
     if (this.#round === null) return this.#costMax;
-    const doublings = Math.floor((nowMs - this.#roundSinceMs) / DOUBLING_MS);
-    return this.#costMax * 2 ** Math.max(0, Math.min(doublings, DOUBLINGS_MAX));
+    const doublings = Math.floor((nowMs - this.#roundSinceMs) / Tuning.PATIENCE_MS);
+    return (
+      this.#costMax * Math.min(2 ** Math.max(0, doublings), Tuning.TURN_WORK / Tuning.SHARE_WORK)
+    );
   }
 
   /** Returns null at the end of the round. */
@@ -244,14 +236,14 @@ export class WatchBacklog {
 
   /** Delivers one change to one watcher. `before` is the cost so far in this turn. */
   #meet({ watcherId, hasLeft }: Cursor, number: number, before: number): number {
-    if (hasLeft) return LOOK_COST;
+    if (hasLeft) return 1;
     const firing = this.#firings[number - this.#first] as Firing;
     if (!this.#watches.fireFor(watcherId, firing.type, firing.site)) {
       this.onLookups(1);
-      return LOOK_COST;
+      return 1;
     }
     this.#tell(watcherId, firing);
-    return before < EVENT_COST ? EVENT_COST + WRITE_COST : EVENT_COST;
+    return before < EVENT_COST ? EVENT_COST + Tuning.WRITE_LOOKUPS : EVENT_COST;
   }
 
   /** Returns the numbers of the changes that affect the watcher, in order, or null if too many. */

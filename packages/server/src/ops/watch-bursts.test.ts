@@ -12,7 +12,7 @@ class CountingWatcher implements Watcher {
   readonly identities;
   speaksKeeper = false;
   count = 0;
-  isClosed = false;
+  destroy = false;
 
   constructor(watcherId: number) {
     this.watcherId = watcherId;
@@ -23,9 +23,8 @@ class CountingWatcher implements Watcher {
     this.count++;
   }
 
-  closeIfFlooded(hiddenBytes: number): boolean {
-    this.isClosed = 32 * this.count + hiddenBytes >= 4096;
-    return this.isClosed;
+  onFlooded(): void {
+    this.destroy = true;
   }
 }
 
@@ -68,18 +67,12 @@ it('checks an ACL once for each watcher', (context) => {
   assert.equal(mock.callCount(), 20);
 });
 
-for (const [limit, roomBytes, deleteCount, eventsMax] of [
-  ['memory', 4 << 20, 4000, 150_000],
-  ['time', Number.POSITIVE_INFINITY, 30_000, 2_100_000],
-] as const) {
-  it(`disconnects the watchers whose events exceed the ${limit} limit of a turn`, () => {
-    const { database, watchers, burst } = watchedBy(100);
-    database.replyRoomBytes = roomBytes;
-    assert.ok(burst(deleteCount) < eventsMax);
-    assert.equal(watchers[0]?.isClosed, false);
-    for (const { isClosed, count } of watchers) assert.ok(isClosed || count === deleteCount);
-  });
-}
+it('disconnects the watchers whose events exceed the time limit of a turn', () => {
+  const { watchers, burst } = watchedBy(100);
+  assert.ok(burst(30_000) < 2_200_000);
+  assert.equal(watchers[0]?.destroy, false);
+  for (const { destroy, count } of watchers) assert.ok(destroy || count === 30_000);
+});
 
 for (const [name, mode, count] of [
   ['data', WatchMode.DATA, 0],

@@ -13,23 +13,14 @@ import type { WatchTable } from '../tree/watch-table.ts';
 import type { BulkWork } from './bulk-work.ts';
 import { EventFilter } from './event-filter.ts';
 import type { StateOptions } from './state-options.ts';
+import { ENTRY_WORK, FATAL_WORK, LIGHT_READ_BYTES, TURN_EVENTS, WAIT_PART } from './tuning.ts';
 import { WatchBacklog } from './watch-backlog.ts';
 import type { Watcher } from './watcher.ts';
 
-/** The limits for immediate delivery: watches per path, and events per turn. */
-const WATCHES_AT_ONCE_MAX = 128;
-const EVENTS_AT_ONCE_MAX = 256;
-/** A fixed cap, because the JavaScript heap is limited regardless of the available memory. */
-const BACKLOG_BYTES_MAX = 256 << 20;
-/** The size of an event frame without its path. */
-const EVENT_BYTES = 32;
-/** Work is measured in lookups of a watch. Checking an ACL entry may parse an IP address. */
-const EVENT_WORK = 8;
-const ACL_ENTRY_WORK = 16;
-/** The work of one turn beyond which flooded watchers are disconnected: a second or two. */
-const TURN_WORK_MAX = 2_000_000 * EVENT_WORK;
-/** This much work counts as one operation in `BulkWork`, which detects a slow turn. */
-const OPERATION_WORK = 1024;
+/** The work of an event, and of checking an ACL entry, which may parse an IP address. */
+const EVENT_WORK = 2 * ENTRY_WORK;
+/** The work of looking at a watch or a change that yields no event. */
+const LOOKUP_WORK = ENTRY_WORK / 4;
 
 /** The state that determines which paths are watched and who may read them. */
 export interface WatchedState {
@@ -37,7 +28,7 @@ export interface WatchedState {
   readonly watches: WatchTable;
   readonly tree: DataTree;
   readonly bulk: BulkWork;
-  /** The memory available for the backlog and for the output of flushing it. */
+  /** The cap of the output account, which includes the backlog. */
   readonly replyRoomBytes?: number;
   aclOf(ref: number): readonly Acl[] | null;
   permitsRead(acl: readonly Acl[], identities: readonly Id[]): boolean;
@@ -51,13 +42,12 @@ export class WatchEvents {
   /** What is left of `#eventsAtOnceMax` in this turn. */
   #eventsLeft: number;
   readonly #filter: EventFilter;
-  /** The size of the events in this turn, and the work of finding and delivering them. */
-  #turnBytes = 0;
+  /** The work of finding and delivering events in this turn. */
   #turnWork = 0;
   #unreportedWork = 0;
   #lastWatcherId = -1;
-  /** The size of the events in this turn that the last watcher may not see. */
-  #hiddenBytes = 0;
+  /** `#turnWork` when the delivery to that watcher began. */
+  #watcherSinceWork = 0;
   /** Created once, so that a trigger allocates no closure. The fields below are its arguments. */
   readonly #visit: (watcherId: number) => void;
   #type = 0;
@@ -76,13 +66,15 @@ export class WatchEvents {
     this.#backlog = new WatchBacklog(database.watches, (watcherId, { type, path, zxid, acl }) => {
       this.#deliver(watcherId, type, path, zxid, acl);
     });
-    this.#backlog.onLookups = (count) => this.#charge(count);
+    this.#backlog.onLookups = (count) => this.#charge(count * LOOKUP_WORK);
     this.#filter = new EventFilter((acl, identities) => {
       // The first entry and identity are included in EVENT_WORK.
-      this.#charge(Math.max(0, acl.length - 1) * ACL_ENTRY_WORK + identities.length - 1);
+      this.#charge(
+        Math.max(0, acl.length - 1) * 2 * EVENT_WORK + (identities.length - 1) * LOOKUP_WORK,
+      );
       return database.permitsRead(acl, identities);
     });
-    this.#eventsAtOnceMax = database.options.eventsAtOnceMax ?? EVENTS_AT_ONCE_MAX;
+    this.#eventsAtOnceMax = database.options.eventsAtOnceMax ?? TURN_EVENTS;
     this.#eventsLeft = this.#eventsAtOnceMax;
     this.#visit = (watcherId) => this.#onVisit(watcherId);
   }
@@ -107,6 +99,10 @@ export class WatchEvents {
     return !this.#backlog.isEmpty;
   }
 
+  get backlogBytes(): number {
+    return this.#backlog.bytes;
+  }
+
   /** Delivers all of the watcher's pending events. */
   catchUp(watcher: Watcher): void {
     this.#backlog.catchUp(watcher.watcherId);
@@ -124,9 +120,8 @@ export class WatchEvents {
   /** Call once per turn to deliver part of the backlog. Returns true if more remains. */
   work(nowMs: number): boolean {
     this.#eventsLeft = this.#eventsAtOnceMax;
-    this.#turnBytes = 0;
     this.#turnWork = 0;
-    this.#hiddenBytes = 0;
+    this.#watcherSinceWork = 0;
     this.#filter.clear();
     return this.#backlog.work(nowMs);
   }
@@ -178,7 +173,7 @@ export class WatchEvents {
    */
   #tellNow(): boolean {
     if (!this.#backlog.isEmpty) return false;
-    const watchesMax = Math.min(this.#eventsLeft, WATCHES_AT_ONCE_MAX);
+    const watchesMax = Math.min(this.#eventsLeft, TURN_EVENTS / 2);
     return this.#database.watches.trigger(this.#type, this.#path, this.#visit, watchesMax);
   }
 
@@ -189,14 +184,10 @@ export class WatchEvents {
     if (this.#aclPath !== '') this.#loadAcl();
     const acl = this.#acl;
     this.#backlog.add({ type: this.#type, path: this.#path, zxid: this.#zxid, acl, site });
-    if (this.#backlog.bytes <= this.#roomBytes) return;
+    if (this.#backlog.bytes <= (this.#database.replyRoomBytes ?? Infinity) * WAIT_PART) return;
     // Flush in the middle of the transaction, because it may delete a million ephemerals.
     this.#backlog.flush();
     this.#filter.clear();
-  }
-
-  get #roomBytes(): number {
-    return Math.min(BACKLOG_BYTES_MAX, this.#database.replyRoomBytes ?? BACKLOG_BYTES_MAX);
   }
 
   #onVisit(watcherId: number): void {
@@ -215,30 +206,28 @@ export class WatchEvents {
     const watcher = this.#watchers.get(watcherId);
     this.onFired(type);
     if (watcher === undefined) return;
-    const isVisible = acl !== null && this.#filter.permits(acl, watcher.identities);
-    if (isVisible) watcher.onWatchEvent(type, path, zxid);
+    if (acl !== null && this.#filter.permits(acl, watcher.identities))
+      watcher.onWatchEvent(type, path, zxid);
     // Immediate deliveries have their own limit.
-    if (this.isBehind) this.#limitBurst(watcher, EVENT_BYTES + path.length, isVisible);
+    if (this.isBehind) this.#limitBurst(watcher);
   }
 
   #charge(work: number): void {
     this.#turnWork += work;
     this.#unreportedWork += work;
-    if (this.#unreportedWork < OPERATION_WORK) return;
+    if (this.#unreportedWork < 2 * LIGHT_READ_BYTES) return;
     this.#unreportedWork = 0;
     this.#database.bulk.beforeOperation();
   }
 
   /** Events hidden by an ACL take time too, so they count. Watchers are handled one by one. */
-  #limitBurst(watcher: Watcher, bytes: number, isVisible: boolean): void {
-    if (watcher.watcherId !== this.#lastWatcherId) this.#hiddenBytes = 0;
+  #limitBurst(watcher: Watcher): void {
+    if (watcher.watcherId !== this.#lastWatcherId) this.#watcherSinceWork = this.#turnWork;
     this.#lastWatcherId = watcher.watcherId;
     this.#charge(EVENT_WORK);
-    this.#turnBytes += bytes;
-    if (!isVisible) this.#hiddenBytes += bytes;
-    if (this.#turnBytes <= this.#roomBytes && this.#turnWork <= TURN_WORK_MAX) return;
-    if (watcher.closeIfFlooded?.(this.#hiddenBytes) === true)
-      this.#backlog.leave(watcher.watcherId);
+    const isHeavy = this.#turnWork - this.#watcherSinceWork > LIGHT_READ_BYTES;
+    if (isHeavy && this.#turnWork > FATAL_WORK && watcher.destroy !== true) watcher.onFlooded?.();
+    if (watcher.destroy === true) this.#backlog.leave(watcher.watcherId);
   }
 
   #loadAcl(): void {

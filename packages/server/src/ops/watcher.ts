@@ -18,8 +18,10 @@ export interface Watcher {
    * transaction's, or ZXID_NONE for a synthetic event from setWatches. Must not re-enter the state.
    */
   onWatchEvent(type: number, path: string, zxid: number): void;
-  /** Called in a large burst. Disconnects the watcher and returns true if it has many events. */
-  closeIfFlooded?(hiddenBytes: number): boolean;
+  /** Whether it has been disconnected, and needs no more events. */
+  readonly destroy?: boolean;
+  /** Its events have taken much of a turn that is far too long. */
+  onFlooded?(): void;
   /**
    * Appends immutable bytes to the reply in `w` by reference. False if that is not possible: the
    * caller copies them then.

@@ -1,14 +1,13 @@
 /**
- * Decides when to defragment the memory that stores znodes or watches (ADR 33). Each compaction
+ * Decides when to defragment the memory that stores znodes or watches (ADR 49). Each compaction
  * runs in small steps, one per iteration of the event loop.
  */
 
+import { MARGIN_PART, PATIENCE_MS } from '../ops/tuning.ts';
 import type { ServerContext } from './context/server-context.ts';
-import { Level } from './headroom/resource-headroom.ts';
+import { Level } from './overload/pressure.ts';
 
-/** Compaction is worthwhile when gaps reach this fraction of the capacity. */
-const GAPS_PART = 1 / 64;
-const PAUSE_MS = 1000;
+type Parts = Pick<ServerContext, 'overload' | 'ready'>;
 
 interface Pass {
   /** Bytes in gaps that this pass cannot release. */
@@ -25,13 +24,13 @@ interface Compactable {
 export class CompactionSchedule {
   /** Whether a pass is in progress and is not waiting. */
   isMoving = false;
-  readonly #server: ServerContext;
+  readonly #server: Parts;
   #running: { readonly store: Compactable; readonly pass: Pass } | null = null;
   #nextPassMs = 0;
   /** The fewest bytes in gaps since the last pass, which could not close those gaps. */
   #leftBytes = 0;
 
-  constructor(server: ServerContext) {
+  constructor(server: Parts) {
     this.#server = server;
   }
 
@@ -41,11 +40,11 @@ export class CompactionSchedule {
 
   /** Starts a pass if memory is scarce and the pass would free enough. */
   consider(store: Compactable): void {
-    const { level, capacityBytes } = this.#server.headroom.memory;
+    const { level, caps, nowMs } = this.#server.overload.ledger;
     this.#leftBytes = Math.min(this.#leftBytes, store.freeBytes);
     if (level === Level.AMPLE || this.#running !== null) return;
-    const hasGaps = store.freeBytes > this.#leftBytes + capacityBytes * GAPS_PART;
-    const isDue = level === Level.FULL || this.#server.nowMs() >= this.#nextPassMs;
+    const hasGaps = store.freeBytes > this.#leftBytes + caps.capacityBytes * MARGIN_PART;
+    const isDue = level >= Level.FULL || nowMs >= this.#nextPassMs;
     if (hasGaps && isDue) this.#running = { store, pass: store.beginCompaction() };
   }
 
@@ -58,9 +57,9 @@ export class CompactionSchedule {
     if (step !== 'wait') this.#server.ready.wantsTurn = true;
     if (step !== 'done') return;
     this.#running = null;
-    this.#nextPassMs = this.#server.nowMs() + PAUSE_MS;
+    this.#nextPassMs = this.#server.overload.ledger.nowMs + PATIENCE_MS;
     // Gaps from records that were deleted during this pass count towards the next pass.
     this.#leftBytes = store === current ? Math.min(pass.keptBytes, store.freeBytes) : 0;
-    this.#server.headroom.measure();
+    this.#server.overload.measure();
   }
 }

@@ -20,6 +20,7 @@ import {
   writeConnectRequest,
 } from '@zabra/protocol';
 import { mayAnswer } from '../ops/operation-facts.test-kit.ts';
+import { takeOutput } from './api/ready.ts';
 import type { ClientConnection } from './clients/client-connection.ts';
 
 /** The fixture that hosts the client. */
@@ -214,8 +215,7 @@ export class FixtureClient {
       return true;
     }
     if (connection.isWithheld) return false;
-    const bytes = connection.bytes.toBytes();
-    connection.bytes.reset();
+    const bytes = takeOutput(connection);
     (this.#isReading ? this.#received : this.#held).push(bytes);
     connection.unsentBytes = this.#held.reduce((sum, { length }) => sum + length, 0);
     if (connection.closeAfterFlush) this.closed = 'gently';

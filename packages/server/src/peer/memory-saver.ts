@@ -1,84 +1,69 @@
 /**
- * MemorySaver: keeps a server within its memory limit (ADR 33). It sizes buffers in proportion to
- * the limit, compacts the znodes and the watches after many deletions, and as a last resort
- * disconnects clients to free their watches.
+ * Applies each new measurement of the ledger (ADR 49): it passes the caps on to the tree and the
+ * log, compacts the znodes and the watches, and has the evictor relieve the clients' account.
  */
 
-import { RETAINED_BYTES_MAX_DEFAULT } from '../tree/data-tree.ts';
-import type { Clients } from './clients/clients.ts';
+import { REPEAT_MS } from '../ops/tuning.ts';
 import { CompactionSchedule } from './compaction-schedule.ts';
 import type { ServerContext } from './context/server-context.ts';
-import { Level, mibText } from './headroom/resource-headroom.ts';
-import { largestWatchers, shedWatchers } from './watch-shedding.ts';
+import type { Holder } from './overload/holder.ts';
+import { Level, mibText } from './overload/pressure.ts';
 
-/** A fraction of the memory limit. */
-const COMMITTED_LOG_PART = 1 / 32;
-const WATCHERS_LOG_MS = 60_000;
-const NAMED_WATCHERS_MAX = 3;
+type Parts = Pick<ServerContext, 'overload' | 'state' | 'committedLog' | 'ready'>;
 
 export class MemorySaver {
-  readonly #server: ServerContext;
-  readonly #clients: Clients;
+  readonly #server: Parts;
+  readonly #connections: () => Iterable<Holder>;
   readonly #znodes: CompactionSchedule;
   readonly #watches: CompactionSchedule;
   #version = -1;
   #refusedWatchCount = 0;
   #watchersLogAtMs = 0;
 
-  constructor(server: ServerContext, clients: Clients) {
+  constructor(server: Parts, connections: () => Iterable<Holder>) {
     this.#server = server;
-    this.#clients = clients;
+    this.#connections = connections;
     this.#znodes = new CompactionSchedule(server);
     this.#watches = new CompactionSchedule(server);
   }
 
   /** Memory is full, and a compaction is freeing some. */
   get isUrgent(): boolean {
-    return this.#znodes.isMoving && this.#server.headroom.memory.level === Level.FULL;
+    return this.#znodes.isMoving && this.#server.overload.ledger.level >= Level.FULL;
   }
 
   /** Once a turn. */
   tick(): void {
-    const { headroom, state, committedLog } = this.#server;
+    const { overload, state, committedLog } = this.#server;
     const { tree, watches } = state.database;
     this.#znodes.step(tree);
-    if (this.#canCompactWatches) this.#watches.step(watches);
-    if (this.#version === headroom.version) return;
-    this.#version = headroom.version;
-    const { limitBytes, spareBytes, isPressed } = headroom.memory;
-    if (isPressed) tree.childLists.clear();
-    committedLog.limitBytes(limitBytes * COMMITTED_LOG_PART);
+    // Undelivered events refer to watches by their addresses.
+    if (!state.owesEvents) this.#watches.step(watches);
+    if (this.#version === overload.version) return;
+    this.#version = overload.version;
+    committedLog.limitBytes(overload.queueBytes);
     // A snapshot that would retain more than this is aborted and restarted.
-    tree.nodes.retention.bytesMax = Math.min(RETAINED_BYTES_MAX_DEFAULT, spareBytes);
+    tree.nodes.retention.bytesMax = overload.ledger.caps.bufferBytes;
     this.#znodes.consider(tree);
     this.#watches.consider(watches);
-    if (headroom.refusedWatchCount > this.#refusedWatchCount) this.#logRefusedWatches();
-    // The compaction may free enough memory without disconnecting anyone.
-    if (this.#canCompactWatches) return;
-    if (headroom.needsWatchMemory) shedWatchers(this.#server, this.#clients);
-    else if (headroom.isCrowdedByWatches) {
-      shedWatchers(this.#server, this.#clients, headroom.largeWatcherBytes);
-    }
+    if (overload.refusedWatchCount > this.#refusedWatchCount) this.#logRefusedWatches();
+    const gapBytes = this.#watches.isRunning ? watches.freeBytes : 0;
+    overload.evictor.relieve();
+    overload.evictor.relieveClients(this.#connections(), gapBytes);
   }
 
   #logRefusedWatches(): void {
-    const server = this.#server;
-    this.#refusedWatchCount = server.headroom.refusedWatchCount;
-    if (server.nowMs() < this.#watchersLogAtMs) return;
-    this.#watchersLogAtMs = server.nowMs() + WATCHERS_LOG_MS;
-    const { watchBytes, usedBytes, capacityBytes } = server.headroom.memory;
-    const used = `${mibText(usedBytes)} of ${mibText(capacityBytes)} of memory are in use`;
-    const why = `${used}, of which watches use ${mibText(watchBytes)} (see zabra.memoryLimit)`;
-    server.log('error', 'Headroom', `Refusing new watches with OPERATIONTIMEOUT: ${why}`);
-    const list = largestWatchers(server, this.#clients)
-      .slice(0, NAMED_WATCHERS_MAX)
-      .map(({ connection, bytes }) => `${connection.address} (${mibText(bytes)})`)
-      .join(', ');
-    if (list !== '') server.log('warn', 'Headroom', `Clients with the most watch memory: ${list}`);
-  }
-
-  /** Undelivered events refer to watches by their addresses. */
-  get #canCompactWatches(): boolean {
-    return this.#watches.isRunning && !this.#server.state.owesEvents;
+    const { ledger, log, refusedWatchCount } = this.#server.overload;
+    this.#refusedWatchCount = refusedWatchCount;
+    if (ledger.nowMs < this.#watchersLogAtMs) return;
+    this.#watchersLogAtMs = ledger.nowMs + REPEAT_MS;
+    log('error', `Refusing new watches with OPERATIONTIMEOUT: ${ledger.describe()}`);
+    const list = [...this.#connections()]
+      .map((holder) => ({ holder, bytes: ledger.surplusOf(holder) }))
+      .filter(({ bytes }) => bytes > 0)
+      .sort((a, b) => b.bytes - a.bytes)
+      .slice(0, 3)
+      .map(({ holder, bytes }) => `${holder.address} (${mibText(bytes)})`);
+    if (list.length > 0) log('warn', `Clients with the most watch memory: ${list.join(', ')}`);
   }
 }

@@ -20,14 +20,13 @@ import { type PeerSeed, ServerContext } from './context/server-context.ts';
 import type { TlsStats } from './context/server-stats.ts';
 import { foreignAddressHint } from './foreign-address.ts';
 import { GracefulShutdown } from './graceful-shutdown.ts';
-import type { DiskSpaces } from './headroom/disk-headroom.ts';
-import type { MemorySample } from './headroom/memory-headroom.ts';
 import { SoloServer } from './leader/solo-server.ts';
 import { checkLoneStart, standaloneGapText } from './lone-start.ts';
 import { MemorySaver } from './memory-saver.ts';
+import type { MemoryLimit } from './overload/budget.ts';
+import type { DiskSpaces } from './overload/disk-policy.ts';
 import { EnsembleMember } from './roles/ensemble-member.ts';
 import { SnapshotKeeper } from './snapshot-keeper.ts';
-import { UnreadOutput } from './unread-output.ts';
 import type { MetricRow } from './view/metrics.ts';
 import { PeerView } from './view/peer-view.ts';
 
@@ -52,7 +51,6 @@ export class Peer {
   readonly #farewell: GracefulShutdown;
   readonly #snapshots: SnapshotKeeper;
   readonly #saver: MemorySaver;
-  readonly #unread: UnreadOutput;
   #isStopping = false;
   #restored: { readonly token: number; readonly whenOver: () => void } | null = null;
   #stopToken = 0;
@@ -69,9 +67,8 @@ export class Peer {
     this.#server = new ServerContext(seed, listener, nowMs, wallMs);
     this.ready = this.#server.ready;
     this.#snapshots = new SnapshotKeeper(this.#server);
-    this.#unread = new UnreadOutput(this.#server);
     this.#clients = new Clients(this.#server, (word, tail) => this.#view.answer(word, tail));
-    this.#saver = new MemorySaver(this.#server, this.#clients);
+    this.#saver = new MemorySaver(this.#server, () => this.#clients.connections());
     const { ensemble } = seed.config;
     this.#member =
       ensemble === null ? null : new EnsembleMember(this.#server, this.#clients, ensemble);
@@ -208,7 +205,7 @@ export class Peer {
   }
 
   onDiskSpace(spaces: DiskSpaces): void {
-    this.#server.headroom.disk.onSpaces(spaces, this.#server.disk.unsyncedBytes);
+    this.#server.overload.disk.onSpaces(spaces, this.#server.disk.unsyncedBytes);
   }
 
   /** Includes connections that have not finished their TLS handshake. */
@@ -216,8 +213,18 @@ export class Peer {
     return this.#clients.connectionCount + this.tlsStats.handshakes.outstanding;
   }
 
-  onMemory(sample: MemorySample): void {
-    this.#server.headroom.memory.onSample(sample);
+  onMemoryLimit(limit: MemoryLimit): void {
+    this.#server.overload.ledger.limit = limit;
+  }
+
+  get storedBytes(): number {
+    return this.#server.overload.ledger.storedBytes;
+  }
+
+  /** A running total that grows at least as fast as the server allocates memory. */
+  get throughputBytes(): number {
+    const { overload, stats } = this.#server;
+    return this.#clients.totalWork + overload.writes.appliedCost + stats.bytesReceived;
   }
 
   /** Moves pending log entries to `ready.disk` unless a write is in flight; see `machine.ts`. */
@@ -230,12 +237,12 @@ export class Peer {
     const server = this.#server;
     // Replayed transactions cannot be refused, so the replay waits for a compaction instead.
     if (!this.#saver.isUrgent) server.loadStep(RECOVERY_SLICE_BYTES);
-    if (server.isLoading) server.headroom.measure();
+    if (server.isLoading) server.overload.measure();
     if (this.#electionBindAtMs >= 0 && server.nowMs() >= this.#electionBindAtMs) {
       this.#electionBindAtMs = -1;
       this.#member?.ports.openElection();
     }
-    server.headroom.tick(server.nowMs());
+    server.overload.tick();
     this.#saver.tick();
     this.#member?.tick();
     this.#solo?.tick();
@@ -246,7 +253,6 @@ export class Peer {
     this.#snapshots.tick(this.#view.serving);
     this.flushLog();
     this.#clients.boundOutputs();
-    this.#unread.tick();
     this.#view.tick();
     this.#clients.leases.endTurn(this.#clients.order?.confirmedMs ?? null);
     this.#checkDisk();

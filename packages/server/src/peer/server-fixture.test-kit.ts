@@ -14,6 +14,7 @@ import { ServerContext } from './context/server-context.ts';
 import { type ClientHost, FixtureClient } from './fixture-client.test-kit.ts';
 import { configOf, HASHES, START_MS, WALL_START_MS } from './fixture-config.test-kit.ts';
 import { SoloServer } from './leader/solo-server.ts';
+import { MemorySaver } from './memory-saver.ts';
 import { PeerView } from './view/peer-view.ts';
 
 const TURNS_MAX = 1000;
@@ -24,6 +25,7 @@ export class ServerFixture implements ClientHost {
   readonly clients: Clients;
   readonly view: PeerView;
   readonly #clients = new Map<number, FixtureClient>();
+  readonly #saver: MemorySaver;
   #solo: SoloServer | null = null;
   #syncedZxid = 0;
   nowMs: number = START_MS;
@@ -35,6 +37,7 @@ export class ServerFixture implements ClientHost {
     const listener = { onStored: () => undefined, onTruncated: () => undefined };
     this.server = new ServerContext(seed, listener, this.nowMs, WALL_START_MS);
     this.clients = new Clients(this.server, (word, tail) => this.view.answer(word, tail));
+    this.#saver = new MemorySaver(this.server, () => this.clients.connections());
     this.view = new PeerView(this.server, this.clients, null);
     this.server.reload(() => this.serve());
     this.#settle(() => this.server.disk.snapshotZxid === 0);
@@ -129,7 +132,8 @@ export class ServerFixture implements ClientHost {
   #endTurn(): void {
     const { server, clients } = this;
     server.loadStep(1 << 20);
-    server.headroom.tick(this.nowMs);
+    server.overload.tick();
+    this.#saver.tick();
     this.#solo?.tick();
     const { syncedZxid } = server.disk;
     if (syncedZxid > this.#syncedZxid) this.#solo?.onSynced(syncedZxid);

@@ -3,9 +3,9 @@
  * layer reports that the transaction log has grown enough since the last snapshot.
  */
 
+import { counterOf, epochOf } from '@zabra/protocol';
 import type { ServerContext } from './context/server-context.ts';
-import { Level } from './headroom/resource-headroom.ts';
-import { SpaceSnapshots } from './space-snapshots.ts';
+import { Level } from './overload/pressure.ts';
 
 /** Bytes of a snapshot written in one turn. */
 const SLICE_BYTES = 128 * 1024;
@@ -31,14 +31,12 @@ export class SnapshotKeeper {
   #failedCount = 0;
   /** The zxid that a snapshot to free space must reach to cover the closed log file; -1: none. */
   #roomZxid = -1;
-  readonly #forRoom: SpaceSnapshots;
   /** The newest snapshot at the last purge. */
   #purgedZxid = -1;
 
   constructor(server: ServerContext) {
     this.#server = server;
     this.#purgeAtMs = server.nowMs();
-    this.#forRoom = new SpaceSnapshots(server);
   }
 
   /**
@@ -55,7 +53,7 @@ export class SnapshotKeeper {
   tick(isServing: boolean): void {
     const { disk, config, ready } = this.#server;
     if (this.#server.isLoading) return;
-    if (disk.maySnapshot) this.#server.headroom.disk.isWritingSnapshot = false;
+    if (disk.maySnapshot) this.#server.overload.disk.isWritingSnapshot = false;
     const isFirst = disk.snapshotZxid < 0;
     // Until the server is serving, the state may include uncommitted transactions (scenario S2).
     if (this.#isWanted && (isFirst || isServing)) this.#start(isFirst);
@@ -65,8 +63,8 @@ export class SnapshotKeeper {
     if (this.#wishes.length > 0) this.#answer(isServing);
     const now = this.#server.nowMs();
     if (config.autopurgeIntervalMs <= 0) return;
-    const isScarce = this.#server.headroom.disk.level !== Level.AMPLE;
-    if (isServing && this.#roomZxid < 0 && this.#forRoom.isDue()) {
+    const isScarce = this.#server.overload.disk.level !== Level.AMPLE;
+    if (isServing && this.#roomZxid < 0 && this.#isDueForRoom()) {
       disk.txnLog.roll();
       this.#roomZxid = disk.lastLoggedZxid;
     }
@@ -77,14 +75,26 @@ export class SnapshotKeeper {
     }
   }
 
+  /** Whether the disk policy wants a snapshot now, so that a purge can free space. */
+  #isDueForRoom(): boolean {
+    const { disk, state, overload } = this.#server;
+    const { lastProcessedZxid: zxid } = state;
+    const nowMs = this.#server.nowMs();
+    if (!overload.disk.wantsSnapshot(nowMs) || !disk.maySnapshot) return false;
+    // After a restart from a snapshot with the zxid e:0, a leader sends snapshots to all followers.
+    if (zxid <= disk.snapshotZxid || counterOf(zxid) === 0) return false;
+    // A purge keeps the log of an epoch for as long as it keeps a snapshot from that epoch.
+    return overload.disk.takesSnapshot(nowMs, Number(epochOf(zxid) < disk.currentEpoch));
+  }
+
   #start(isFirst: boolean): void {
     if (!isFirst && !this.#mayWrite()) return;
     if (this.#isWantedForRoom) this.#roomZxid = -1;
-    const { disk, headroom, state } = this.#server;
+    const { disk, overload, state } = this.#server;
     if (this.#wishes.length > 0) disk.txnLog.roll();
-    headroom.onSnapshot(state.database.snapshotBytes);
+    overload.disk.onSnapshot(state.database.snapshotBytes);
     this.#server.startSnapshot();
-    headroom.measure();
+    overload.measure();
   }
 
   /** A snapshot that fills the disk would make the next write to the log fail, which is fatal. */
@@ -97,7 +107,7 @@ export class SnapshotKeeper {
       ? (['purge', 0] as const)
       : (['regular', deletionBytes] as const);
     const isRepair = server.disk.hasDamagedFiles;
-    const { disk } = server.headroom;
+    const { disk } = server.overload;
     const lack = disk.whyNoSnapshot(snapshotBytes, isRepair ? 'repair' : purpose, logBytes);
     server.stats.isSnapshotPostponed = lack !== null;
     if (lack === null) return true;

@@ -5,7 +5,7 @@
 
 import { counterOf, epochOf } from '@zabra/protocol';
 import { counted, sizeText } from '../host/amount-text.ts';
-import { Level } from '../peer/headroom/resource-headroom.ts';
+import { Level } from '../peer/overload/pressure.ts';
 import { WARNING_RATIO } from '../peer/view/parent-limits.ts';
 import type { LimitRatios, MemberState } from './member-state.ts';
 import { addressOf } from './members.ts';

@@ -9,7 +9,7 @@ import type { DiskRequest } from '../log/disk.ts';
 import { INTENT_FILE, zxidOfSegmentName, zxidOfSnapshotName } from '../log/file-names.ts';
 import { keepsSnapshot, readIntent } from '../log/intent.ts';
 import type { PeerStatus } from '../peer/api/peer-status.ts';
-import type { Exit } from '../peer/api/ready.ts';
+import type { Exit, LogEvent } from '../peer/api/ready.ts';
 import type { Peer } from '../peer/peer.ts';
 import { type EnsembleConfig, memberOf } from '../zab/ensemble-config.ts';
 import { formatEnsembleText, parseEnsembleText } from '../zab/ensemble-text.ts';
@@ -25,8 +25,12 @@ import type { Endpoint, SimNet } from './world/sim-net.ts';
 
 /** Receives the events that the run may react to. */
 export interface EnsembleListener {
-  onSubmitted(server: SimServer<Peer>, request: DiskRequest): void;
-  onEnded(server: SimServer<Peer>): void;
+  onStarted?(server: SimServer<Peer>): void;
+  onTurnEnd?(server: SimServer<Peer>): void;
+  onSubmitted?(server: SimServer<Peer>, request: DiskRequest): void;
+  onStored?(server: SimServer<Peer>): void;
+  onEvent?(server: SimServer<Peer>, event: LogEvent): void;
+  onEnded?(server: SimServer<Peer>): void;
 }
 
 export class SimEnsemble {
@@ -74,9 +78,16 @@ export class SimEnsemble {
 
   /** The sum of a counter over all past and present processes. */
   total(metric: string): number {
-    const rows = this.#peers.flatMap((peer) => peer.metrics());
-    const counts = rows.filter(({ name }) => name === metric);
-    return counts.reduce((sum, { value }) => sum + value, 0);
+    return this.totals([metric])[metric] as number;
+  }
+
+  /** Like `total`, for several counters at the cost of one. */
+  totals<Name extends string>(metrics: readonly Name[]): Record<Name, number> {
+    const sums = new Map<string, number>(metrics.map((name) => [name, 0]));
+    for (const { name, value } of this.#peers.flatMap((peer) => peer.metrics())) {
+      if (sums.has(name)) sums.set(name, (sums.get(name) as number) + value);
+    }
+    return Object.fromEntries(sums) as Record<Name, number>;
   }
 
   /** Writes the current member list to a stopped server's configuration, as an operator would. */
@@ -107,20 +118,27 @@ export class SimEnsemble {
         this.#trace.note(nameOf(server), 'starts');
         this.#peers.push(server.machine as Peer);
         checkers.onStarted(server.sid, server.lifeCount);
+        this.listener?.onStarted?.(server);
       },
-      onTurnEnd: ({ sid, machine }) => {
+      onTurnEnd: (server) => {
+        const { sid, machine } = server;
         checkers.clientWire.onTurnEnd(sid, this.net.clock.nowUs);
-        if (machine !== null) checkers.onStatus(sid, machine.status());
+        if (machine === null) return;
+        checkers.onStatus(sid, machine.status());
+        this.listener?.onTurnEnd?.(server);
       },
-      onSubmitted: (server, request) => this.listener?.onSubmitted(server, request),
+      onSubmitted: (server, request) => this.listener?.onSubmitted?.(server, request),
       onStored: (server, request, error) => {
         this.#trace.note(nameOf(server), `disk ${request.kind}`, request.token);
         if (error !== null) return;
         if (forgetDeletedFiles(server, request)) checkers.durability.history(server.sid).readAll();
         checkers.onStored(server.sid, request);
+        this.listener?.onStored?.(server);
       },
-      onEvent: (server, { level, source, message }) =>
-        this.#trace.line(nameOf(server), `${level} ${source}: ${message}`),
+      onEvent: (server, event) => {
+        this.#trace.line(nameOf(server), `${event.level} ${event.source}: ${event.message}`);
+        this.listener?.onEvent?.(server, event);
+      },
       onEnded: (server, exit) => this.#onEnded(server, exit),
       onThrown: ({ sid }, error) => checkers.onThrown(sid, error),
     };
@@ -131,7 +149,7 @@ export class SimEnsemble {
     this.#trace.line(nameOf(server), how);
     const diskFailed = server.disk.counts.failedSyncCount > 0;
     this.checkers.onEnded(server.sid, exit, diskFailed);
-    this.listener?.onEnded(server);
+    this.listener?.onEnded?.(server);
   }
 }
 

@@ -25,6 +25,8 @@ export interface Mutation {
   readonly hasCrashes?: true;
   /** The seeds are those of the timing simulation. */
   readonly hasTiming?: true;
+  /** The seeds are those of the scarcity simulation. */
+  readonly hasScarcity?: true;
 }
 
 export const SEEDS_QUICK = 400;

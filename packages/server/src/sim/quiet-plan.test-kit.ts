@@ -47,6 +47,7 @@ export const QUIET_PLAN: Plan = {
   },
   scrubIntervalMs: 0,
   isLogSeparate: false,
+  settings: {},
   diverges: false,
   leaderCrashEveryUs: 0,
   handOverEveryUs: 0,

@@ -8,7 +8,7 @@
 import { assert } from '@zabra/protocol';
 import type { DiskReader, DiskRequest } from '../log/disk.ts';
 import type { Machine } from '../peer/api/machine.ts';
-import type { Exit, LogEvent } from '../peer/api/ready.ts';
+import type { Exit, LogEvent, Output } from '../peer/api/ready.ts';
 import { type LifeObserver, type PaceOptions, ProcessLife } from './world/process-life.ts';
 import { SimConfigStore } from './world/sim-config-store.ts';
 import { type DiskOptions, SimDisk } from './world/sim-disk.ts';
@@ -91,6 +91,11 @@ export class SimServer<M extends Machine> {
 
   get isRunning(): boolean {
     return this.#life !== null;
+  }
+
+  /** The connections that the process has open. */
+  openOutputs(): Iterable<Output> {
+    return this.#life?.openOutputs() ?? [];
   }
 
   start(): void {

@@ -56,6 +56,11 @@ export class Retention {
     this.bytesMax = bytesMax;
   }
 
+  /** The memory retained for the oldest reader. */
+  get bytes(): number {
+    return this.#retiredBytes - (this.#retiredBefore[0] ?? this.#retiredBytes);
+  }
+
   /** The epoch of new changes. */
   get epoch(): number {
     return this.#epoch;

@@ -5,7 +5,7 @@ import { stat, statfs } from 'node:fs/promises';
 import process from 'node:process';
 import { orElse } from '../../config/attempt.ts';
 import type { DiskDirectory } from '../../log/disk.ts';
-import type { DiskSpace, DiskSpaces } from '../../peer/headroom/disk-headroom.ts';
+import type { DiskSpace, DiskSpaces } from '../../peer/overload/disk-policy.ts';
 
 const INTERVAL_MS = 1000;
 const STAT_MS_MAX = 2000;

@@ -21,6 +21,7 @@ import { Connection, type ConnectionEvents } from './connection.ts';
 import { isHiddenByLoopback, listenAt } from './listening.ts';
 import { NameResolver } from './name-resolver.ts';
 import type { SocketGate } from './socket-gate.ts';
+import { lackingInternals, withReadOptions } from './node-internals.ts';
 import { TlsInputBrake } from './tls-input-brake.ts';
 
 export type Direction = 'accepted' | 'dialed';
@@ -61,8 +62,8 @@ export interface NetworkOptions {
   /** On ports without a preface, the protocol starts at the first byte. */
   readonly prefaces: Readonly<Partial<Record<ListenKind, Preface>>>;
   readonly gate: SocketGate;
-  /** Measures how far the process is below its memory limit. */
-  readonly freeBytes?: () => number;
+  /** Measures whether the process is close to its memory limit. */
+  readonly isMemoryShort?: () => boolean;
 }
 
 export class Network {
@@ -73,7 +74,7 @@ export class Network {
   readonly #connections = new Map<Output, Connection>();
   /** The connections that `sweep` must visit, so that idle ones cost nothing. */
   readonly #unswept = new Set<Connection>();
-  readonly #brake = new TlsInputBrake(() => this.#options.freeBytes?.() ?? Infinity);
+  readonly #brake = new TlsInputBrake(() => this.#options.isMemoryShort?.() === true);
 
   constructor(options: NetworkOptions, events: NetworkEvents) {
     this.#options = options;
@@ -181,6 +182,11 @@ export class Network {
       const what = `"${host}" is ${at.address} on this machine, so other machines cannot connect`;
       this.#events.log('warn', 'QuorumPeer', `${what}. ${remedy}`);
     }
+    const lacking = isLinkKind(kind) ? [] : lackingInternals(server);
+    if (lacking.length > 0) {
+      const what = `This version of Node does not support ${lacking.join(', ')}`;
+      this.#events.log('warn', 'NIOServerCnxnFactory', `${what}. Use a version that Zabra lists`);
+    }
     this.#events.onListening(kind, host, at.port);
   }
 
@@ -202,7 +208,8 @@ export class Network {
       const output = this.#events.onAccepted(kind, address, remotePort, proven);
       const connection = new Connection(kind, output, this.#events);
       this.#connections.set(output, connection);
-      const shared = isBare && sharedReads ? sharedReadSocket(stream, connection) : null;
+      const shared =
+        isBare && sharedReads ? withReadOptions(stream, connection.readOptions()) : null;
       connection.attach(shared ?? stream, shared !== null);
       if (output.lane === 'client' && 'encrypted' in stream) this.#brake.add(stream);
       (shared ?? stream).resume();
@@ -256,25 +263,4 @@ export class Network {
     connection.attach(socket, readsShared);
     this.#events.onDialed(connection, socket.remoteAddress);
   }
-}
-
-/**
- * Wraps the same handle in a socket that reads into the shared buffer. Node has no public API for
- * this on accepted sockets, so the handle is checked first. Returns null if this version of Node
- * has different internals; the socket is then used as it is.
- */
-function sharedReadSocket(raw: net.Socket, connection: Connection): net.Socket | null {
-  const holder = raw as unknown as { _handle: HandleLike | null };
-  const handle = holder._handle;
-  if (handle === null || typeof handle?.useUserBuffer !== 'function') return null;
-  holder._handle = null;
-  return new net.Socket({
-    handle,
-    allowHalfOpen: true,
-    onread: connection.readOptions(),
-  } as net.SocketConstructorOpts);
-}
-
-interface HandleLike {
-  readonly useUserBuffer?: unknown;
 }

@@ -10,6 +10,7 @@
 
 import type net from 'node:net';
 import type { LogSink } from '../logging/log-lines.ts';
+import { descriptorOf } from './node-internals.ts';
 
 /** Reserved for the log, watermark, snapshots, epochs, config, certificates, directories, DNS. */
 const FOR_FILES = 32;
@@ -35,7 +36,7 @@ export class SocketGate {
   admits(socket: net.Socket, whose: 'client' | 'member'): boolean {
     const kept = FOR_FILES + (whose === 'client' ? FOR_MEMBERS : 0);
     const from = this.#countMax - Math.min(kept, Math.floor(this.#countMax * KEPT_PART_MAX));
-    if (this.#countMax < 0 || numberOf(socket) < from) return true;
+    if (this.#countMax < 0 || descriptorOf(socket) < from) return true;
     socket.destroy();
     this.#refusedCount++;
     this.#tell(from);
@@ -54,10 +55,4 @@ export class SocketGate {
     this.#toldMs = nowMs;
     this.#refusedCount = 0;
   }
-}
-
-/** -1 if this version of Node does not expose the descriptor. */
-function numberOf(socket: net.Socket): number {
-  const { _handle: handle } = socket as unknown as { _handle: { fd?: number } | null };
-  return handle?.fd ?? -1;
 }

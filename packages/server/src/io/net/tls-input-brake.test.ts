@@ -5,17 +5,18 @@ import { once } from 'node:events';
 import type net from 'node:net';
 import { it, type TestContext } from 'node:test';
 import tls from 'node:tls';
+import { TLS_SENDERS } from '../../ops/tuning.ts';
 import { ours, SERVER, until, useSeats } from '../tls/tls-seat.test-kit.ts';
-import { FEW_SOCKETS, SENDERS_MAX, TlsInputBrake } from './tls-input-brake.ts';
+import { TlsInputBrake } from './tls-input-brake.ts';
 
-const COUNT = FEW_SOCKETS + SENDERS_MAX;
+const COUNT = 5 * TLS_SENDERS;
 
 useSeats();
 
 /** Records which sockets were read in each iteration, by the order in which they connected. */
-async function crowdOf(t: TestContext, freeBytes: () => number) {
+async function crowdOf(t: TestContext, isShort: () => boolean) {
   const pem = ours.issue(SERVER);
-  const brake = new TlsInputBrake(freeBytes);
+  const brake = new TlsInputBrake(isShort);
   const clients: tls.TLSSocket[] = [];
   const iterations: Set<number>[] = [];
   let [isOver, missingBytes] = [true, 0];
@@ -56,12 +57,12 @@ async function crowdOf(t: TestContext, freeBytes: () => number) {
 }
 
 it('brakes only when memory is short, starves no socket, and favours light ones', async (t) => {
-  let freeBytes = 0;
-  const flood = await crowdOf(t, () => freeBytes);
+  let isShort = true;
+  const flood = await crowdOf(t, () => isShort);
   const braked = await flood(20);
-  assert.ok(braked.every(({ size }) => size < 2 * SENDERS_MAX));
+  assert.ok(braked.every(({ size }) => size < 2 * TLS_SENDERS));
   assert.equal(new Set(braked.slice(0, 10).flatMap((ids) => [...ids])).size, COUNT);
   assert.ok((await flood(1)).slice(0, 3).some((ids) => ids.has(COUNT - 1)));
-  freeBytes = 1 << 30;
-  assert.ok((await flood(1)).some(({ size }) => size > 2 * SENDERS_MAX));
+  isShort = false;
+  assert.ok((await flood(1)).some(({ size }) => size > 2 * TLS_SENDERS));
 });

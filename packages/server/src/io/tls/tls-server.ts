@@ -7,13 +7,10 @@
 
 import { constants } from 'node:crypto';
 import { type SecureContextOptions, Server, type TlsOptions } from 'node:tls';
+import { allowPartialTrustChain } from '../net/node-internals.ts';
 import { noteTruststore } from './presented-chain.ts';
 
 export const SECURE_OPTIONS = constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION;
-
-interface WithNativeContext {
-  readonly _sharedCreds: { readonly context: { setAllowPartialTrustChain(): void } };
-}
 
 export class TlsServer extends Server {
   /** The caller must check `authorized`, so that it can log why a certificate is refused. */
@@ -26,8 +23,6 @@ export class TlsServer extends Server {
     noteTruststore(String(context.ca ?? ''));
     super.setSecureContext({ ...context, secureOptions: SECURE_OPTIONS });
     // `tls.Server` drops this option, and has no public way to take a prepared context.
-    if (context.allowPartialTrustChain === true) {
-      (this as unknown as WithNativeContext)._sharedCreds.context.setAllowPartialTrustChain();
-    }
+    if (context.allowPartialTrustChain === true) allowPartialTrustChain(this);
   }
 }

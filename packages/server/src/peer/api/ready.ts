@@ -56,6 +56,23 @@ export interface Output {
   unsentBytes: number;
 }
 
+/** Empties the output, and returns a copy of it. For drivers that have no vectored write. */
+export function takeOutput(output: Output): Uint8Array {
+  const own = output.bytes.toBytes();
+  const shared = output.shared ?? [];
+  output.bytes.reset();
+  if (shared.length === 0) return own;
+  output.shared = null;
+  const all = new Uint8Array(shared.reduce((sum, { bytes }) => sum + bytes.length, own.length));
+  let [from, to] = [0, 0];
+  for (const { at, bytes } of [...shared, { at: own.length, bytes: new Uint8Array(0) }]) {
+    all.set(own.subarray(from, at), to);
+    all.set(bytes, to + at - from);
+    [from, to] = [at, to + at - from + bytes.length];
+  }
+  return all;
+}
+
 export interface Dial {
   /** The link's output. The driver reports the result of the dial under its `id`. */
   readonly output: Output;

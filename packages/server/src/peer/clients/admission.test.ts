@@ -358,8 +358,8 @@ describe('the input memory of one connection', () => {
 
   it('is bounded for many connections together, and all are served in turn', () => {
     const fixture = new ServerFixture({ juteMaxBufferBytes: JUTE_MAX_BUFFER });
-    const sample = { limitBytes: 32 << 20, source: '', residentBytes: 0, allocatedBytes: 0 };
-    fixture.server.headroom.memory.onSample(sample);
+    const { ledger } = fixture.server.overload;
+    ledger.limit = { limitBytes: 64 << 20, source: '' };
     const clients = Array.from({ length: 40 }, () => fixture.client());
     fixture.pass(200);
     fixture.disk.isLogStuck = true;
@@ -369,7 +369,7 @@ describe('the input memory of one connection', () => {
       fixture.run();
     }
     const total = clients.reduce((sum, client) => sum + inputBytes(client), 0);
-    const bound = fixture.server.headroom.memory.bufferBytesMax + clients.length * CHUNK;
+    const bound = ledger.caps.bufferBytes;
     assert.ok(total <= bound && bound < clients.length * bytes.length, `${total} of ${bound}`);
     fixture.disk.isLogStuck = false;
     fixture.pass(200);

@@ -1,49 +1,28 @@
 /**
- * Limits how many client requests the server processes at once, so that clients cannot overload the
- * server (client-protocol.md 17; ZooKeeper's `RequestThrottler`). To enforce the limit, the server
- * stops reading from connections, delays requests or rejects requests. Every queued request passes
- * through this file, so the request counters are also maintained here.
+ * Counts the requests in progress, and applies ZooKeeper's limits on them (client-protocol.md 17;
+ * its `RequestThrottler`). A request beyond a limit is held or rejected, or the scheduler parks its
+ * connection. Every queued request passes through this file.
  *
  * Each connection may buffer at most twice `jute.maxbuffer` bytes of input: about half for its
  * queued requests, and half for the request that is being received.
  */
 
 import { OpCode } from '@zabra/protocol';
+import { LIGHT_BYTES, PATIENCE_MS, PIPELINE_LENGTH, READ_BYTES } from '../../ops/tuning.ts';
 import { QUEUE_BYTES_MAX_DEFAULT } from '../../zab/zab-host.ts';
 import type { ThrottleConfig } from '../api/throttle-config.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection, PendingRequest } from './client-connection.ts';
-import { HeldInput } from './held-input.ts';
 import { HeldRequests } from './held-requests.ts';
-import { LARGE_FRAME_BYTES, LargeInput } from './large-input.ts';
 import { SCANS } from './request-weight.ts';
-import { TlsBuffers } from './tls-buffers.ts';
-import { PIPELINE_LENGTH, PIPELINE_MS, WriteWindow } from './write-window.ts';
+import { WriteWindow } from './write-window.ts';
 
-/** A connection that was just paused may still deliver one socket read. */
-const READ_BYTES_MAX = 64 * 1024;
-/**
- * Limit on the bytes of writes in flight across all servers. Each write is sent to every learner at
- * once and must not overflow the queue of a healthy one, which would end the leader's term.
- */
-const ORDERED_BYTES_MAX = (QUEUE_BYTES_MAX_DEFAULT / 4) * 3;
-const FEW_WRITES_BYTES = 4096;
-/** At this multiple of the buffer limit, connections that send more than a little are closed. */
-const FLOOD_FACTOR = 3;
-/** Queued reads cannot be spread over turns once a later write is in flight, so few may queue. */
-const QUEUED_SCANS_MAX = 32;
-/** A queued read takes about 500 bytes of heap. They may use a quarter of the buffer limit. */
-const BUFFER_BYTES_PER_READ = 2048;
-const QUEUED_READS_MAX = 100_000;
-/** A connection may always queue this many, so that its pings are still read. */
-const FEW_READS = 4;
+type Parts = Pick<ServerContext, 'config' | 'stats' | 'overload' | 'nowMs'>;
 
 const isScan = ({ kind, opcode }: PendingRequest): boolean => kind !== 'order' && SCANS.has(opcode);
 
 export class Admission {
-  readonly heldInput = new HeldInput();
-  readonly tlsBuffers: TlsBuffers;
-  readonly #server: ServerContext;
+  readonly #server: Parts;
   readonly #config: ThrottleConfig;
   /** Requests above this size count as large. */
   readonly #smallBytesMax: number;
@@ -51,10 +30,6 @@ export class Admission {
   readonly #memberCount: number;
   /** Requests held until fewer are in progress. */
   #held = new HeldRequests<PendingRequest>();
-  /** Connections that are not read for now. */
-  readonly #waiting: ClientConnection[] = [];
-  /** Total size of all queued requests. */
-  #queuedBytes = 0;
   /** Total size of queued large requests. */
   #largeBytes = 0;
   /** Total size of writes and syncs that are submitted but not yet applied. */
@@ -64,27 +39,24 @@ export class Admission {
   /** Connections whose queue is not empty. */
   #busyCount = 0;
   #window = new WriteWindow();
-  readonly #input = new LargeInput((connection) => {
-    const why = 'its large request has stalled, and memory is short (see zabra.memoryLimit)';
-    this.#server.log('warn', 'Headroom', `Closing ${connection.address}: ${why}`);
-    connection.closeNow();
-  });
 
-  constructor(server: ServerContext) {
+  constructor(server: Parts) {
     const { throttle, juteMaxBufferBytes, ensemble } = server.config;
     this.#server = server;
-    this.tlsBuffers = new TlsBuffers(server);
     this.#config = throttle;
     const { largeRequestBytes } = throttle;
     this.#smallBytesMax = largeRequestBytes < 0 ? Number.POSITIVE_INFINITY : largeRequestBytes;
-    this.#queuedBytesMax = Math.max(juteMaxBufferBytes - READ_BYTES_MAX, juteMaxBufferBytes >>> 1);
+    this.#queuedBytesMax = Math.max(juteMaxBufferBytes - READ_BYTES, juteMaxBufferBytes >>> 1);
     this.#memberCount = ensemble?.members.length ?? 1;
   }
 
-  /** This server's share; one write is always allowed. The leader copies writes per learner. */
+  /**
+   * This server's share of the writes in flight; one write is always allowed. Together they must
+   * not fill the queue of a healthy member.
+   */
   get #orderedBytesMax(): number {
-    const { bufferBytesMax } = this.#server.headroom.memory;
-    return Math.min(ORDERED_BYTES_MAX, bufferBytesMax / 2) / this.#memberCount;
+    const queueBytes = Math.min(QUEUE_BYTES_MAX_DEFAULT, this.#server.overload.queueBytes);
+    return (queueBytes * 3) / 4 / this.#memberCount;
   }
 
   /** Whether the request throttler must hold new requests. */
@@ -96,7 +68,7 @@ export class Admission {
 
   /** Only a few small writes are in flight, so their latency matters more than any throughput. */
   get hasFewWrites(): boolean {
-    return this.#orderedBytes > 0 && this.#orderedBytes <= FEW_WRITES_BYTES;
+    return this.#orderedBytes > 0 && this.#orderedBytes <= LIGHT_BYTES;
   }
 
   /** True when a write of that size must wait for others before it is ordered. */
@@ -111,22 +83,6 @@ export class Admission {
     return this.#largeBytes + frameBytes <= this.#config.largeRequestBytesMax;
   }
 
-  /**
-   * Closes the connection, and returns true, if there is no memory for input of this size. A
-   * connection is paused only after a read, so thousands of them can exceed the buffer limit.
-   */
-  shed(connection: ClientConnection, inputBytes: number): boolean {
-    if (inputBytes <= FEW_WRITES_BYTES) return false;
-    const { headroom, config, stats } = this.#server;
-    const bytesMax = FLOOD_FACTOR * headroom.memory.bufferBytesMax + config.juteMaxBufferBytes;
-    if (!this.heldInput.exceeds(bytesMax - this.#queuedBytes)) return false;
-    stats.largeRequestsRejected++;
-    const why = 'too many requests are waiting, and memory is short (see zabra.memoryLimit)';
-    this.#server.log('warn', 'NIOServerCnxn', `Closing ${connection.address}: ${why}`);
-    connection.closeNow();
-    return true;
-  }
-
   /** Adds the request to its connection's queue and, if it is held, to the global queue. */
   enqueue(pending: PendingRequest): void {
     const { connection, frameBytes } = pending;
@@ -136,10 +92,8 @@ export class Admission {
     this.#server.stats.queueLength.add(connection.queue.length);
     connection.queuedBytes += pending.bytes;
     if (isScan(pending)) connection.queuedScanCount++;
-    this.#queuedBytes += frameBytes;
     if (frameBytes > this.#smallBytesMax) this.#largeBytes += frameBytes;
-    if (frameBytes > LARGE_FRAME_BYTES) this.#input.queuedBytes += frameBytes;
-    if (pending.isResting) this.#countResting(connection, 1);
+    if (pending.isResting) this.#restingCount++;
     if (pending.kind === 'order') this.#orderedBytes += pending.orderedBytes;
     if (pending.kind === 'held') {
       // As in ZooKeeper, the request throttler keeps the arrival order.
@@ -158,26 +112,17 @@ export class Admission {
     connection.queuedBytes -= pending.bytes;
     if (isScan(pending)) connection.queuedScanCount--;
     this.#onLeft(pending);
-    if (pending.isResting) this.#countResting(connection, -1);
-  }
-
-  #countResting(connection: ClientConnection, change: number): void {
-    connection.restingCount += change;
-    this.#restingCount += change;
+    if (pending.isResting) this.#restingCount--;
   }
 
   #onLeft({ frameBytes }: PendingRequest): void {
-    this.#queuedBytes -= frameBytes;
     if (frameBytes > this.#smallBytesMax) this.#largeBytes -= frameBytes;
-    if (frameBytes > LARGE_FRAME_BYTES) this.#input.onAnswered(frameBytes);
   }
 
   /** Discards the queue of a closed connection. */
   dropQueue(connection: ClientConnection): void {
     const { stats } = this.#server;
     const { dropsStale, isStaleWhenClosed } = this.#config;
-    this.#input.forget(connection);
-    this.heldInput.forget(connection);
     for (const pending of connection.queue) {
       this.#onLeft(pending);
       if (pending.kind === 'held') {
@@ -187,7 +132,7 @@ export class Admission {
       } else if (pending.isResting || pending.kind === 'asked') {
         // Writes are excluded here, because they count as outstanding until they are applied.
         stats.outstandingRequests--;
-        if (pending.isResting) this.#countResting(connection, -1);
+        if (pending.isResting) this.#restingCount--;
       }
     }
     if (connection.queue.length > 0) this.#busyCount--;
@@ -199,10 +144,7 @@ export class Admission {
   /** The role has ended; its pending requests are dropped without a reply. */
   forgetAll(): void {
     this.#held = new HeldRequests();
-    this.#waiting.length = 0;
-    this.#queuedBytes = 0;
     this.#largeBytes = 0;
-    this.#input.queuedBytes = 0;
     this.#orderedBytes = 0;
     this.#restingCount = 0;
     this.#busyCount = 0;
@@ -251,7 +193,7 @@ export class Admission {
     const nowMs = this.#server.nowMs();
     const { receivedMs, opcode, connection } = pending;
     const isSession = opcode === OpCode.createSession || opcode === OpCode.closeSession;
-    const isLight = !isSession && receivedMs > connection.pipelinedMs + PIPELINE_MS;
+    const isLight = !isSession && receivedMs > connection.pipelinedMs + PATIENCE_MS;
     this.#window.onApplied(nowMs, nowMs - receivedMs, isLight);
     this.onEnded(pending);
   }
@@ -267,7 +209,7 @@ export class Admission {
   rest(pending: PendingRequest, kind: 'read' | 'canned'): void {
     if (pending.kind === 'order') this.#orderedBytes -= pending.orderedBytes;
     pending.kind = kind;
-    this.#countResting(pending.connection, 1);
+    this.#restingCount++;
   }
 
   /**
@@ -275,55 +217,15 @@ export class Admission {
    * checked separately, as in ZooKeeper, and no single connection may fill the memory. A connection
    * that uses less than half of an equal share is not blocked by those that exhaust the limit.
    */
-  mustWait({ queue, queuedBytes, queuedScanCount, restingCount }: ClientConnection): boolean {
+  mustWait({ queue, queuedBytes, queuedScanCount }: ClientConnection): boolean {
     const { globalOutstandingLimit: most } = this.#server.config;
     if (queue.length === 0) return false;
-    if (this.#held.length > most || queuedScanCount >= QUEUED_SCANS_MAX) return true;
+    // Queued reads cannot be spread over turns once a later write is in flight.
+    if (this.#held.length > most || queuedScanCount >= PIPELINE_LENGTH) return true;
     if (queue.length >= PIPELINE_LENGTH && this.#inProcess > this.#window.size) return true;
     if (this.#inProcess > most && 2 * queue.length * this.#busyCount >= most) return true;
-    const { bufferBytesMax } = this.#server.headroom.memory;
-    const readsMax = Math.min(QUEUED_READS_MAX, bufferBytesMax / BUFFER_BYTES_PER_READ);
-    if (restingCount >= FEW_READS && this.#restingCount > readsMax) return true;
-    if (this.#queuedBytes > bufferBytesMax && queuedBytes > FEW_WRITES_BYTES) return true;
+    if (queuedBytes > LIGHT_BYTES && this.#server.overload.ledger.isInputShort) return true;
     return queue.length > most || queuedBytes > this.#queuedBytesMax;
-  }
-
-  /** Part of a frame has arrived. The connection is paused if the whole frame does not fit. */
-  onPartialFrame(connection: ClientConnection): void {
-    if (!connection.throttled && !this.#hasInputRoom(connection)) this.putOff(connection);
-  }
-
-  #hasInputRoom(connection: ClientConnection): boolean {
-    const bytesMax = this.#server.headroom.memory.bufferBytesMax;
-    return this.#input.admits(connection, bytesMax, this.#server.nowMs());
-  }
-
-  /** Pauses the connection until `resume` visits it. */
-  putOff(connection: ClientConnection): void {
-    connection.throttled = true;
-    connection.pauseReading = true;
-    this.#waiting.push(connection);
-    this.#server.ready.touch(connection);
-  }
-
-  /** Visits the connections that may be read again. */
-  resume(visit: (connection: ClientConnection) => void): void {
-    const waiting = this.#waiting;
-    if (waiting.length === 0) return;
-    let kept = 0;
-    for (const connection of waiting) {
-      const mustWait = !connection.destroy && this.mustWait(connection);
-      const waitsForRoom = !connection.destroy && !mustWait && !this.#hasInputRoom(connection);
-      if (!waitsForRoom) this.#input.leaveQueue(connection);
-      if (mustWait || waitsForRoom) {
-        waiting[kept] = connection;
-        kept++;
-      } else {
-        connection.throttled = false;
-        visit(connection);
-      }
-    }
-    waiting.length = kept;
   }
 
   /**

@@ -19,11 +19,12 @@ import type { DigestMd5 } from '../../ops/digest-md5.ts';
 import type { PeerCode } from '../../ops/peer-operations.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import type { OpRequest } from '../../ops/request.ts';
+import { LIGHT_BYTES, OBJECT_BYTES, READ_BYTES } from '../../ops/tuning.ts';
 import type { Watcher } from '../../ops/watcher.ts';
 import type { Output, Ready, SharedBytes } from '../api/ready.ts';
 import type { ServerStats } from '../context/server-stats.ts';
+import { Charge, type Holder } from '../overload/holder.ts';
 import { AnswerStats } from './answer-stats.ts';
-import type { Shareholder } from './fair-shares.ts';
 
 /** Length, xid, zxid and error code. */
 const REPLY_HEAD_BYTES = 20;
@@ -70,8 +71,24 @@ export class ClientSession {
   }
 }
 
-/** A connection with less output than this is not blamed for memory pressure. */
-const FLOODED_BYTES_MIN = 4096;
+/** Why the scheduler has parked a connection. Up to QUEUE, its socket is not read either. */
+export const Wait = {
+  NONE: 0,
+  /** The ensemble is changing its leader. */
+  LEADER: 1,
+  /** Its watch events must be sent first. */
+  EVENTS: 2,
+  /** Too many requests, or too many of their bytes, are in progress. */
+  QUEUE: 3,
+  /** It resumes at the end of this turn. */
+  TURN: 4,
+  /** Its client is not reading the replies. */
+  UNREAD: 5,
+  /** It has used its share, or the turn is crowded. */
+  SHARE: 6,
+  /** Its next reply is large, and the output account is short. */
+  MEMORY: 7,
+} as const;
 
 /** The parts of the server that a connection uses. */
 export interface ConnectionOwner {
@@ -84,6 +101,10 @@ export interface ConnectionOwner {
     /** Returning false pauses the reader after this frame. */
     onFrame(connection: ClientConnection, buffer: Uint8Array, start: number, end: number): boolean;
   };
+  /** Charges a connection for its watch events. */
+  onEvents(connection: ClientConnection): void;
+  /** Delivering a connection's events has taken too long. */
+  onFlooded(connection: ClientConnection): void;
   /** Handles the connection's first frame. */
   onConnect(connection: ClientConnection, buffer: Uint8Array, start: number, end: number): void;
   onFrameError(
@@ -94,7 +115,7 @@ export interface ConnectionOwner {
   ): void;
 }
 
-export class ClientConnection implements Output, Watcher, FrameSink, Shareholder {
+export class ClientConnection implements Output, Watcher, FrameSink, Holder {
   readonly id: number;
   readonly lane = 'client';
   readonly bytes = new JuteWriter(256);
@@ -111,8 +132,8 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
   pauseReading = false;
   touched = false;
   unsentBytes = 0;
-  /** The largest reply since `UnreadOutput` last saw a backlog end. */
-  largestReplyBytes = 0;
+  lastList: Uint8Array | null = null;
+  readonly charge = new Charge();
   readonly remoteHost: string;
   readonly remotePort: number;
   /** Accepted on the TLS port. */
@@ -142,15 +163,13 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
   queuedBytes = 0;
   /** The number of reads in `queue` that may visit many znodes. */
   queuedScanCount = 0;
-  /** Queued requests that wait only for earlier replies. */
-  restingCount = 0;
   /** When its queue last grew to `PIPELINE_LENGTH` or more. */
   pipelinedMs = Number.NEGATIVE_INFINITY;
-  /** True while reading is paused by the limit on outstanding requests. */
-  throttled = false;
+  wait: number = Wait.NONE;
+  /** The scheduler's virtual time at which the connection's work so far is paid off. */
   workMark = 0;
+  /** The work that took the connection over its share; 0 while it is within its share. */
   excessWork = 0;
-  awaitsShare = false;
   /** Shared bytes in the reply that is being written. */
   #sharedBytes = 0;
   readonly #owner: ConnectionOwner;
@@ -175,6 +194,17 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
 
   get isWithheld(): boolean {
     return this.awaitsLeader || this.awaitsLease;
+  }
+
+  get outputBytes(): number {
+    return this.bytes.position + this.unsentBytes;
+  }
+
+  /** The reader's buffer may already have room for the rest of a frame. */
+  get heldBytes(): number {
+    const { reader } = this;
+    const { bytesHeld } = reader;
+    return bytesHeld === 0 ? 0 : Math.max(bytesHeld, Math.min(reader.heldFrameBytes, READ_BYTES));
   }
 
   get watcherId(): number {
@@ -218,16 +248,11 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
     w.string(path);
     this.endReply(frame, zxid, 0);
     this.#owner.stats.watchBytes += w.position - frame;
+    if (w.position > LIGHT_BYTES) this.#owner.onEvents(this);
   }
 
-  closeIfFlooded(hiddenBytes: number): boolean {
-    if (this.destroy) return true;
-    if (this.bytes.position + hiddenBytes < FLOODED_BYTES_MIN) return false;
-    const why = 'its pending watch events need too much time or memory (see zabra.memoryLimit)';
-    this.#owner.ready.log('warn', 'main', 'Headroom', `Closing ${this.address}: ${why}`);
-    this.#owner.stats.slowReaderCount++;
-    this.closeNow();
-    return true;
+  onFlooded(): void {
+    this.#owner.onFlooded(this);
   }
 
   /**
@@ -247,6 +272,7 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
     this.shared ??= [];
     this.shared.push({ at: w.position, bytes });
     this.#sharedBytes += bytes.length;
+    this.lastList = bytes;
     // Shared bytes count against the output limits immediately.
     this.unsentBytes += bytes.length;
     return true;
@@ -264,7 +290,6 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
     const end = w.position;
     const length = this.replyBytes(frame);
     this.#sharedBytes = 0;
-    if (length > this.largestReplyBytes) this.largestReplyBytes = length;
     w.patchInt(frame, length - 4);
     w.reset(frame + 8);
     w.zxid(zxid);
@@ -326,8 +351,6 @@ export type PendingKind = 'order' | 'read' | 'canned' | 'held' | 'dropped' | 'as
 
 /** The size of a request's header, which the body's size does not include. */
 const HEADER_BYTES = 8;
-/** Approximate memory overhead of a queued request. */
-const OVERHEAD_BYTES = 256;
 
 /** A placeholder for the last applied zxid at the time of the reply. */
 export const ZXID_CURRENT = -3;
@@ -393,7 +416,7 @@ export class PendingRequest implements OpRequest {
 
   /** The memory that it uses while queued. */
   get bytes(): number {
-    return OVERHEAD_BYTES + this.frameBytes;
+    return OBJECT_BYTES + this.frameBytes;
   }
 
   /** Whether the request is waiting only for earlier replies. */

@@ -5,19 +5,15 @@
  */
 
 import type { ServerContext } from '../context/server-context.ts';
-import type { ClientConnection } from './client-connection.ts';
+import { type ClientConnection, Wait } from './client-connection.ts';
 import { ConnectionLimits, type TooMany } from './connection-limits.ts';
 import { ConnectionLog } from './connection-log.ts';
-import { isLoopback } from './session-brake.ts';
-import { VacatedSlots } from './vacated-slots.ts';
 
 /** A connection with no handshake is closed after this long (`nio.sessionlessCnxnTimeout`). */
 export const SESSIONLESS_TIMEOUT_MS = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
 /** A connection that has sent nothing for this long may be evicted for a new one. */
 const SILENT_MS_MIN = 2000;
-/** Up to this many connections use too little memory to need a memory check. */
-const MANY_CONNECTIONS = 1000;
 
 export class ClientConnections {
   readonly log: ConnectionLog;
@@ -25,7 +21,6 @@ export class ClientConnections {
   readonly #byId = new Map<number, ClientConnection>();
   /** Connections that may not have sent anything yet, oldest first. */
   readonly #silent = new Set<ClientConnection>();
-  readonly #vacated = new VacatedSlots();
   readonly #plainLimits: ConnectionLimits;
   readonly #secureLimits: ConnectionLimits;
   #nextSweepMs = 0;
@@ -54,13 +49,10 @@ export class ClientConnections {
   add(connection: ClientConnection): void {
     this.#byId.set(connection.id, connection);
     this.log.onOpen(connection);
-    if (connection.isSecure) this.#server.headroom.memory.tlsConnectionCount++;
+    const { overload } = this.#server;
     const { remoteHost } = connection;
-    const isReturning = this.#vacated.take(connection);
-    const affordable =
-      this.count > MANY_CONNECTIONS
-        ? this.#server.headroom.memory.connectionsAllowed(isLoopback(remoteHost), isReturning)
-        : Number.POSITIVE_INFINITY;
+    overload.ledger.open(connection);
+    const affordable = overload.connectionsAllowed(remoteHost);
     const tooMany = this.#limitsOf(connection).onOpen(remoteHost, affordable);
     const surplus = tooMany === null ? null : (this.#findSilent(connection, tooMany) ?? connection);
     if (surplus !== connection) this.#silent.add(connection);
@@ -75,8 +67,7 @@ export class ClientConnections {
     this.#silent.delete(connection);
     this.#byId.delete(connection.id);
     this.log.onClosed(connection);
-    if (connection.isSecure) this.#server.headroom.memory.tlsConnectionCount--;
-    this.#vacated.onClosed(connection, this.#server.nowMs());
+    this.#server.overload.ledger.close(connection);
     this.#limitsOf(connection).onClosed(connection.remoteHost);
   }
 
@@ -106,12 +97,11 @@ export class ClientConnections {
     const now = this.#server.nowMs();
     if (now < this.#nextSweepMs) return;
     this.#nextSweepMs = now + SWEEP_INTERVAL_MS;
-    this.#vacated.expire(now);
     for (const connection of this.#byId.values()) {
       if (connection.destroy || connection.closeAfterFlush) continue;
       const { session, address } = connection;
-      // A throttled connection is not read, so its silence means nothing.
-      if (connection.throttled || connection.awaitsShare) {
+      // A connection that waits for the server may not be read, so its silence means nothing.
+      if (connection.wait === Wait.QUEUE || connection.wait >= Wait.SHARE) {
         connection.heardMs = now;
         onThrottled(connection);
       }

@@ -8,15 +8,16 @@ import type { ConnectRequest, FrameFault, Id } from '@zabra/protocol';
 import { foreignProtocol, JuteReader, OpCode, readConnectRequest } from '@zabra/protocol';
 import type { ServerContext } from '../context/server-context.ts';
 import { Strangers } from '../context/strangers.ts';
+import { Admission } from './admission.ts';
 import { Authentication } from './authentication.ts';
 import { BoundSessions } from './bound-sessions.ts';
-import { ClientConnection, type ConnectionOwner } from './client-connection.ts';
+import { ClientConnection, type ConnectionOwner, Wait } from './client-connection.ts';
 import { ClientConnections } from './client-connections.ts';
 import { ClientListener } from './client-listener.ts';
 import { Handshake } from './handshake.ts';
 import { KeptClients } from './kept-clients.ts';
 import { LocalSessions } from './local-sessions.ts';
-import { Reading } from './reading.ts';
+import { Scheduler } from './scheduler.ts';
 import { Requests } from './requests.ts';
 import { SessionLeases } from './session-leases.ts';
 import { type WordAnswer, WordWriter } from './word-writer.ts';
@@ -44,7 +45,7 @@ export class Clients implements ConnectionOwner {
   readonly #authentication: Authentication;
   readonly #handshake: Handshake;
   readonly #connections: ClientConnections;
-  readonly #reading: Reading;
+  readonly #scheduler: Scheduler;
   readonly #strangers: Strangers;
   readonly #reader: JuteReader;
   readonly #goOn = (connection: ClientConnection): void => this.requests.goOn(connection);
@@ -65,8 +66,18 @@ export class Clients implements ConnectionOwner {
     const leases = new SessionLeases(server, connections, locals);
     const sessions = new BoundSessions(leases);
     const authentication = new Authentication(server);
-    const reading = new Reading(server);
-    const parts = { server, connections, sessions, leases, locals, authentication, reading };
+    const admission = new Admission(server);
+    const scheduler = new Scheduler(server, admission);
+    const parts = {
+      server,
+      connections,
+      sessions,
+      leases,
+      locals,
+      authentication,
+      admission,
+      scheduler,
+    };
     const requests = new Requests(parts);
     const kept = new KeptClients(parts, requests);
     this.sessions = sessions;
@@ -76,14 +87,19 @@ export class Clients implements ConnectionOwner {
     this.kept = kept;
     this.#authentication = authentication;
     this.#connections = connections;
-    this.#reading = reading;
-    this.#handshake = new Handshake({ server, sessions, locals, reading, requests });
+    this.#scheduler = scheduler;
+    this.#handshake = new Handshake({ server, sessions, locals, scheduler, requests });
     requests.opener = this.#handshake;
   }
 
   /** Null while this server is not serving clients. */
   get order(): WriteSequencer | null {
     return this.requests.order;
+  }
+
+  /** See `Scheduler.totalWork`. */
+  get totalWork(): number {
+    return this.#scheduler.totalWork;
   }
 
   get connectionCount(): number {
@@ -123,45 +139,47 @@ export class Clients implements ConnectionOwner {
     connection.isSecure = proven !== null;
     this.#authentication.onOpen(connection, proven);
     this.#connections.add(connection);
-    if (connection.isSecure) this.requests.admission.tlsBuffers.makeRoom();
     return connection;
   }
 
   onBytes(id: number, buffer: Uint8Array, start: number, end: number): void {
     const connection = this.#connections.get(id);
     if (connection === undefined || connection.state === 'closing') return;
-    const reading = this.#reading;
+    const scheduler = this.#scheduler;
     const { reader } = connection;
     connection.heardMs = this.#server.nowMs();
     this.stats.bytesReceived += end - start;
-    // Shed load before copying the input: one turn's copies would not be garbage collected in time.
-    if (this.requests.admission.shed(connection, end - start)) return;
-    this.requests.admission.tlsBuffers.onTraffic(connection, end - start);
-    if (connection.state === 'open') reading.onInput(connection, end - start);
+    const { ledger, evictor } = this.#server.overload;
+    ledger.onInput(connection, end - start);
+    if (!evictor.admitsInput(connection, end - start)) return;
+    if (connection.state === 'open') scheduler.beforeInput(connection, end - start);
     reader.push(buffer, start, end);
-    if (reading.isWaiting(connection)) {
-      // Its requests are deferred, but any input shows that the client is alive.
-      this.#keepAlive(connection);
-      reading.onChokedInput(connection);
-    }
+    // Its requests wait, but any input shows that the client is alive.
+    if (connection.wait >= Wait.UNREAD) this.#keepAlive(connection);
     const isPart = reader.bytesHeld > 0 && !reader.paused;
-    if (isPart && !this.requests.admits(connection, reader.bytesHeld)) return;
-    if (reader.bytesHeld > 0 && !connection.destroy)
-      this.requests.admission.heldInput.onHeld(connection);
-    if (isPart && connection.state === 'open') this.requests.admission.onPartialFrame(connection);
-    reading.boundOutput(connection);
+    if (!isPart || this.requests.admits(connection, reader.bytesHeld))
+      scheduler.afterInput(connection);
+  }
+
+  /** From ConnectionOwner. */
+  onEvents(connection: ClientConnection): void {
+    this.#scheduler.settle(connection);
+  }
+
+  /** From ConnectionOwner. */
+  onFlooded(connection: ClientConnection): void {
+    this.#server.overload.evictor.evictForWork(connection, 'it has too many watch events');
   }
 
   onClosed(id: number): void {
     const connection = this.#connections.get(id);
     if (connection === undefined) return;
-    this.#reading.submitRemaining(connection, this.#goOn);
-    this.#connections.remove(connection);
-    this.#reading.forget(connection);
-    this.leases.forget(connection);
-    this.requests.admission.tlsBuffers.forget(connection);
-    this.#words.onClosed(connection);
+    this.#scheduler.submitRemaining(connection, this.#goOn);
     connection.state = 'closing';
+    connection.destroy = true;
+    this.#connections.remove(connection);
+    this.leases.forget(connection);
+    this.#words.onClosed(connection);
     if (connection.session !== null) this.sessions.release(connection.session, connection);
     this.state.removeWatcher(connection);
     this.requests.admission.dropQueue(connection);
@@ -226,7 +244,7 @@ export class Clients implements ConnectionOwner {
 
   /** The server is stopping: it takes no more input from sessions, and accepts no new ones. */
   stopReading(): void {
-    this.#reading.isFinal = true;
+    this.#scheduler.isFinal = true;
     for (const connection of this.#connections.values()) {
       if (connection.state !== 'open') continue;
       connection.pauseReading = true;
@@ -244,27 +262,20 @@ export class Clients implements ConnectionOwner {
 
   /** Runs timers and deferred reads. Called once per turn, before output is sent. */
   endTurn(): void {
-    const reading = this.#reading;
-    this.#connections.tick((connection) => {
-      // Assume that a throttled client is alive, unless it is not reading its replies.
-      if (!reading.isUnread(connection)) this.#keepAlive(connection);
-    });
+    this.#connections.tick((connection) => this.#keepAlive(connection));
     this.#words.tick(this.#server.nowMs());
     this.locals.expire((hi, lo) => this.requests.onSessionClosed(hi, lo));
-    reading.unchoke(this.#goOn);
     this.#handshake.tick();
     if (this.kept.isOverdue) this.closeAll(NO_LEADER);
     if (!this.kept.isHeld) this.requests.resume();
-    reading.tellEvents();
-    reading.readOn(this.#goOn, this.requests.admission.hasFewWrites);
+    this.#scheduler.endTurn(this.#goOn);
     if (this.state.deliverEvents(this.#server.nowMs())) this.ready.wantsTurn = true;
-    this.requests.admission.tlsBuffers.tick();
   }
 
-  /** Pauses slow readers, and closes those whose output exceeds the limit. */
+  /** Charges the output of this turn. */
   boundOutputs(): void {
     for (const output of this.ready.outputs) {
-      if (output.lane === 'client') this.#reading.boundOutput(output as ClientConnection);
+      if (output.lane === 'client') this.#scheduler.settle(output as ClientConnection);
     }
   }
 

@@ -75,28 +75,21 @@ describe('a TLS port', () => {
   });
 });
 
-it('a process near its memory limit accepts few of very many connections', () => {
+it('a server that is short of memory accepts only a few connections from each address', () => {
   const fixture = new ServerFixture({ maxClientCnxns: 0 });
-  const acceptedOf = (count: number, host: string, residentPercent: number): number => {
-    const sample = { limitBytes: 100 << 24, source: '', allocatedBytes: 0 };
-    fixture.server.headroom.memory.onSample({ ...sample, residentBytes: residentPercent << 24 });
-    const clients = Array.from({ length: count }, () => fixture.connect(host));
-    fixture.run();
+  const acceptedOf = (count: number, host: string): number => {
+    const clients = Array.from({ length: count }, () => {
+      const client = fixture.connect(host);
+      if (client.connection.destroy) fixture.run();
+      return client;
+    });
     return clients.filter(({ closed }) => closed === '').length;
   };
-  assert.equal(acceptedOf(1010, '10.0.0.1', 99), 1000);
-  assert.equal(acceptedOf(10, '10.0.0.1', 91), 10);
-  assert.equal(acceptedOf(10, '10.0.0.1', 93), 0);
-  assert.equal(acceptedOf(10, '10.0.0.2', 93), 4);
-  assert.equal(acceptedOf(10, '10.0.0.3', 96), 0);
-  assert.equal(acceptedOf(10, '127.0.0.1', 96), 4);
-  // Clients that lose their connections may return, also after a failed attempt.
-  acceptedOf(0, '', 50);
-  const leaving = Array.from({ length: 6 }, () => fixture.connect('10.0.0.4'));
-  for (const client of leaving) assert.ok(client.handshake());
-  for (const client of leaving) client.hangUp();
-  fixture.run();
-  assert.equal(acceptedOf(10, '10.0.0.4', 97), 0);
-  assert.equal(acceptedOf(10, '10.0.0.3', 96), 0);
-  assert.equal(acceptedOf(10, '10.0.0.4', 96), 6);
+  // The data leaves no capacity, so the clients have 20% of 24 MiB: 491 connections.
+  fixture.server.overload.ledger.limit = { limitBytes: 32 << 20, source: '', ceilingBytes: 0 };
+  fixture.pass(200);
+  assert.equal(acceptedOf(440, '10.0.0.1'), 430);
+  const others = Array.from({ length: 17 }, (_, n) => acceptedOf(5, `10.0.1.${n}`));
+  assert.deepEqual(others, [...new Array(15).fill(4), 1, 0]);
+  assert.equal(acceptedOf(10, '127.0.0.1'), 4);
 });

@@ -19,15 +19,16 @@ import {
 } from '@zabra/protocol';
 import type { ApplyResult } from '../../ops/apply-result.ts';
 import { CurrentRequest } from '../../ops/request.ts';
+import { GRACE_MS } from '../../ops/tuning.ts';
 import type { ServerContext } from '../context/server-context.ts';
+import { isLoopback } from '../overload/allowance.ts';
 import type { BoundSessions } from './bound-sessions.ts';
 import type { ClientConnection } from './client-connection.ts';
 import { ConnectionThrottle } from './connection-throttle.ts';
 import type { LocalSessions } from './local-sessions.ts';
-import type { Reading } from './reading.ts';
+import type { Scheduler } from './scheduler.ts';
 import { RenewalWindow } from './renewal-window.ts';
 import type { Requests, SessionOpener } from './requests.ts';
-import { isLoopback, SessionBrake } from './session-brake.ts';
 import { SessionIds } from './session-ids.ts';
 import { StrandedSessions } from './stranded-sessions.ts';
 import { WaitingClients } from './waiting-clients.ts';
@@ -35,13 +36,12 @@ import { WaitingClients } from './waiting-clients.ts';
 const NO_BODY = new Uint8Array(0);
 const NO_PASSWORD = new Uint8Array(PASSWORD_BYTES);
 const TIMEOUT_BYTES = 4;
-const BRAKE_LOG_MS = 10_000;
 
 export interface HandshakeParts {
   readonly server: ServerContext;
   readonly sessions: BoundSessions;
   readonly locals: LocalSessions;
-  readonly reading: Reading;
+  readonly scheduler: Scheduler;
   readonly requests: Requests;
 }
 
@@ -49,7 +49,7 @@ export class Handshake implements SessionOpener {
   readonly #server: ServerContext;
   readonly #sessions: BoundSessions;
   readonly #locals: LocalSessions;
-  readonly #reading: Reading;
+  readonly #scheduler: Scheduler;
   readonly #requests: Requests;
   /** Created for the first session, because the wall clock is not known at construction. */
   #ids: SessionIds | null = null;
@@ -57,8 +57,7 @@ export class Handshake implements SessionOpener {
   readonly #timeoutBody = new Uint8Array(TIMEOUT_BYTES);
   /** Null if connections are not throttled. */
   readonly #throttle: ConnectionThrottle | null;
-  readonly #brake: SessionBrake;
-  #brakeLogAtMs = 0;
+  #refusalLogAtMs = 0;
   readonly #waiting = new WaitingClients();
   readonly #renewals = new RenewalWindow((who, request) => this.#start(who, request));
   readonly #stranded = new StrandedSessions();
@@ -70,9 +69,8 @@ export class Handshake implements SessionOpener {
     this.#server = server;
     this.#sessions = parts.sessions;
     this.#locals = parts.locals;
-    this.#reading = parts.reading;
+    this.#scheduler = parts.scheduler;
     this.#requests = parts.requests;
-    this.#brake = new SessionBrake(server.headroom, !parts.locals.isEnabled);
     const { connections } = server.config.throttle;
     this.#throttle =
       connections.tokensMax > 0
@@ -104,7 +102,7 @@ export class Handshake implements SessionOpener {
   #start(connection: ClientConnection, request: ConnectRequest): void {
     const server = this.#server;
     const { order } = this.#requests;
-    if (order === null || this.#reading.isHeld || this.#reading.isFinal) {
+    if (order === null || this.#scheduler.isHeld || this.#scheduler.isFinal) {
       if (this.#letsWait(connection, request)) return;
       this.#log('info', `Closing ${connection.address}: this server is not serving`);
       server.stats.closedNotServingCount++;
@@ -145,7 +143,7 @@ export class Handshake implements SessionOpener {
   /** Called every turn. Resumes waiting clients once a role serves or their wait times out. */
   tick(): void {
     if (this.#renewals.tick(this.#server.nowMs())) this.#server.ready.wantsTurn = true;
-    const { isHeld, isFinal } = this.#reading;
+    const { isHeld, isFinal } = this.#scheduler;
     if (this.#waiting.count === 0 || (isHeld && !isFinal)) return;
     if (this.#requests.order === null && this.#server.nowMs() < this.#waitUntilMs) return;
     this.#waiting.release((who, request) => this.#start(who, request));
@@ -217,7 +215,7 @@ export class Handshake implements SessionOpener {
 
   /** Returns true if the client must wait until this server is serving again. */
   #letsWait(connection: ClientConnection, request: ConnectRequest): boolean {
-    const { isHeld, isFinal } = this.#reading;
+    const { isHeld, isFinal } = this.#scheduler;
     if (isFinal || (!isHeld && this.#server.nowMs() >= this.#waitUntilMs)) return false;
     this.#pause(connection);
     this.#waiting.add(connection, request);
@@ -243,14 +241,13 @@ export class Handshake implements SessionOpener {
 
   /** Returns false, and closes the connection, if its address may not open a session now. */
   #hasSpace(connection: ClientConnection): boolean {
-    const { state, stats } = this.#server;
+    const { overload, stats } = this.#server;
     const nowMs = this.#server.nowMs();
-    const count = state.database.sessions.size + this.#locals.count;
-    const reason = this.#brake.whyRefused(connection.remoteHost, count, nowMs);
+    const reason = overload.writes.whyNoSession(connection.remoteHost, !this.#locals.isEnabled);
     if (reason === null) return true;
     stats.connectionRejectedCount++;
-    if (nowMs >= this.#brakeLogAtMs) {
-      this.#brakeLogAtMs = nowMs + BRAKE_LOG_MS;
+    if (nowMs >= this.#refusalLogAtMs) {
+      this.#refusalLogAtMs = nowMs + GRACE_MS;
       this.#log('warn', `Closing ${connection.address}: ${reason}`);
     }
     connection.closeNow();
@@ -309,7 +306,7 @@ export class Handshake implements SessionOpener {
       this.#refuse(connection);
       return;
     }
-    if (this.#server.headroom.unrestored.hasTimedOut(hi, lo, timeoutMs, this.#server.nowMs())) {
+    if (this.#server.overload.unrestored.hasTimedOut(hi, lo, timeoutMs, this.#server.nowMs())) {
       const why = 'the server has no memory to restore its watches (see zabra.memoryLimit)';
       this.#log('warn', `Expiring the session of ${connection.address}: ${why}`);
       this.#refuse(connection);
@@ -336,7 +333,7 @@ export class Handshake implements SessionOpener {
     connection.session = this.#sessions.bind(hi, lo, timeoutMs, connection);
     this.#server.state.addWatcher(connection);
     this.#respond(connection, timeoutMs, hi, lo, sessionPassword(hi, lo));
-    this.#reading.later(connection);
+    this.#scheduler.later(connection);
     this.#server.ready.wantsTurn = true;
   }
 

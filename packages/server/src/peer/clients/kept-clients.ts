@@ -16,7 +16,7 @@ import type { Proposal } from '../../zab/proposal.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnections } from './client-connections.ts';
 import type { LocalSessions } from './local-sessions.ts';
-import type { Reading } from './reading.ts';
+import type { Scheduler } from './scheduler.ts';
 import type { RequestParts } from './request-parts.ts';
 import type { Requests } from './requests.ts';
 import type { SessionLeases } from './session-leases.ts';
@@ -27,7 +27,7 @@ export class KeptClients {
   readonly #connections: ClientConnections;
   readonly #leases: SessionLeases;
   readonly #locals: LocalSessions;
-  readonly #reading: Reading;
+  readonly #scheduler: Scheduler;
   readonly #requests: Requests;
   /** The requests that a leadership transfer left to the next role; otherwise null. */
   #kept: Unanswered | null = null;
@@ -39,18 +39,21 @@ export class KeptClients {
   /** The epoch in which clients were last kept; -1 for none. */
   keptEpoch = -1;
 
-  constructor({ server, connections, leases, locals, reading }: RequestParts, requests: Requests) {
+  constructor(
+    { server, connections, leases, locals, scheduler }: RequestParts,
+    requests: Requests,
+  ) {
     this.#server = server;
     this.#connections = connections;
     this.#leases = leases;
     this.#locals = locals;
-    this.#reading = reading;
+    this.#scheduler = scheduler;
     this.#requests = requests;
   }
 
   /** Whether reading from clients is paused. */
   get isHeld(): boolean {
-    return this.#reading.isHeld;
+    return this.#scheduler.isHeld;
   }
 
   /** A leadership transfer has ended the role, and the next role is not serving yet. */
@@ -76,12 +79,13 @@ export class KeptClients {
 
   /** Stops reading from clients. Requests already read are still answered. */
   begin(): void {
-    this.#reading.isHeld = true;
+    this.#scheduler.isHeld = true;
   }
 
   /** Resumes reading, because the role continues. */
   goOn(): void {
-    this.#reading.release();
+    this.#scheduler.isHeld = false;
+    this.#server.ready.wantsTurn = true;
   }
 
   /** A leadership transfer has ended the role; connections stay open. */
@@ -103,7 +107,7 @@ export class KeptClients {
   }
 
   #hold(epoch: number): void {
-    this.#reading.isHeld = true;
+    this.#scheduler.isHeld = true;
     this.#requests.order = null;
     this.#keptSinceMs = this.#server.nowMs();
     this.keptEpoch = epoch;
@@ -164,7 +168,7 @@ export class KeptClients {
     for (const connection of waiting) connection.closeNow();
     const message = `Closed ${waiting.length} client connections during the election: ${reason}`;
     if (waiting.length > 0) this.#server.log('info', 'NIOServerCnxn', message);
-    this.#reading.dissolve();
+    this.#scheduler.isHeld = false;
     this.#inFlight = null;
     this.#kept = null;
     this.#isEndDue = false;

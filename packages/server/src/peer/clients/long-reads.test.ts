@@ -111,7 +111,13 @@ describe('slow reads', () => {
     light.create(1, '/small', new Uint8Array(100));
     fixture.run();
     light.replies();
-    context.mock.getter(fixture.server.headroom.memory, 'bufferBytesMax', () => 8_200_000);
+    // The output account has 12 MiB.
+    fixture.server.overload.ledger.limit = {
+      limitBytes: 192 << 20,
+      source: '',
+      ceilingBytes: 8 << 20,
+    };
+    fixture.pass(200);
     fixture.disk.isLogStuck = true;
     for (const client of [...heavy, light]) {
       client.setData(1, '/small', new Uint8Array(100));

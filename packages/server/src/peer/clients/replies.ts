@@ -8,11 +8,16 @@ import { copyBytes, ErrorCode, JuteWriter, OpCode } from '@zabra/protocol';
 import { writeRefusedMulti } from '../../ops/multi-reply.ts';
 import type { CurrentRequest } from '../../ops/request.ts';
 import { ANY_BYTES } from '../../ops/read-context.ts';
+import { ENTRY_WORK } from '../../ops/tuning.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { Admission } from './admission.ts';
-import { type ClientConnection, type PendingRequest, ZXID_CURRENT } from './client-connection.ts';
-import { ENTRY_WORK } from './fair-shares.ts';
-import type { Reading } from './reading.ts';
+import {
+  type ClientConnection,
+  type PendingRequest,
+  Wait,
+  ZXID_CURRENT,
+} from './client-connection.ts';
+import type { Scheduler } from './scheduler.ts';
 
 /** Read operations whose request body starts with a path. */
 const READS_OF_PATHS: ReadonlySet<number> = new Set([
@@ -28,14 +33,14 @@ const PATH_BYTES_MIN = 8;
 export class Replies {
   readonly #server: ServerContext;
   readonly #admission: Admission;
-  readonly #reading: Reading;
+  readonly #scheduler: Scheduler;
   /** Buffers a reply body when watch events may have to precede its frame. */
   readonly #aside = new JuteWriter(256);
 
-  constructor(server: ServerContext, admission: Admission, reading: Reading) {
+  constructor(server: ServerContext, admission: Admission, scheduler: Scheduler) {
     this.#server = server;
     this.#admission = admission;
-    this.#reading = reading;
+    this.#scheduler = scheduler;
   }
 
   /** Runs a read and answers it. All earlier requests on the connection must be answered. */
@@ -43,9 +48,9 @@ export class Replies {
     connection: ClientConnection,
     request: CurrentRequest | PendingRequest,
     receivedMs: number,
-    isUrgent = false,
+    bytesAllowed = ANY_BYTES,
   ): void {
-    if (this.#reading.isLeaving(connection)) return;
+    if (this.#scheduler.isLeaving(connection)) return;
     const { state, stats } = this.#server;
     const { opcode } = request;
     let bytes = 0;
@@ -56,7 +61,7 @@ export class Replies {
       this.#aside.reset();
       const code = state.read(request, connection, this.#aside);
       if (code === ErrorCode.OPERATIONTIMEOUT) {
-        this.#server.headroom.unrestored.onRefused(
+        this.#server.overload.unrestored.onRefused(
           request.sessionHi,
           request.sessionLo,
           receivedMs,
@@ -66,8 +71,7 @@ export class Replies {
       } else connection.reply(request.cxid, state.lastProcessedZxid, code);
     } else {
       const frame = connection.beginReply(request.cxid);
-      const allowed = isUrgent ? this.#reading.urgentBytesAllowed : ANY_BYTES;
-      const code = state.read(request, connection, connection.bytes, allowed);
+      const code = state.read(request, connection, connection.bytes, bytesAllowed);
       if (code === ErrorCode.MARSHALLINGERROR) stats.malformedRequestCount++;
       bytes = connection.replyBytes(frame);
       if (code === ErrorCode.OK && READS_OF_PATHS.has(opcode)) {
@@ -75,10 +79,10 @@ export class Replies {
       }
       connection.endReply(frame, state.lastProcessedZxid, code);
       stats.activity.onReply(connection, request, bytes);
-      if (isUrgent) this.#reading.onUrgentReply(connection, bytes, code);
+      if (bytesAllowed !== ANY_BYTES) this.#scheduler.onUrgentReply(connection, code);
     }
     this.#count(connection, request, receivedMs, stats.readLatencyMs);
-    this.#reading.charge(connection, bytes + state.discardedBytes + state.readCost * ENTRY_WORK);
+    this.#scheduler.onReply(connection, bytes + state.discardedBytes + state.readCost * ENTRY_WORK);
   }
 
   /** Completes the reply begun at `frame`, and buffers it if an earlier request is unanswered. */
@@ -103,15 +107,12 @@ export class Replies {
     while (!connection.destroy) {
       const next = connection.queue.peek();
       if (next === undefined || next.isAwaiting) return;
-      const isChoked = this.#reading.isChoked(connection);
-      const isUrgent = isChoked || (next.kind === 'read' && this.#reading.isOverShare(connection));
-      if (isUrgent) {
-        if (!hasAwaiting(connection)) {
-          if (!isChoked) this.#reading.defers(connection);
-          return;
-        }
+      const why = this.#scheduler.whyNoReply(connection);
+      let bytesAllowed = ANY_BYTES;
+      if (why === Wait.UNREAD || (why !== Wait.NONE && next.kind === 'read')) {
+        if (!hasAwaiting(connection)) return this.#scheduler.park(connection, why);
         // A write of this client is in flight, and earlier reads must not see it, so they run now.
-        this.#reading.boundUrgentReads(connection);
+        bytesAllowed = this.#scheduler.beforeUrgentRead(connection);
         if (connection.destroy) return;
       }
       this.#admission.dequeue(connection);
@@ -123,7 +124,7 @@ export class Replies {
       }
       stats.outstandingRequests--;
       if (next.kind === 'read') {
-        this.read(connection, next, next.receivedMs, isUrgent);
+        this.read(connection, next, next.receivedMs, bytesAllowed);
         continue;
       }
       this.#writeCanned(next);

@@ -1,11 +1,12 @@
 /** The parts of the client service that the handling of requests works with. */
 
 import type { ServerContext } from '../context/server-context.ts';
+import type { Admission } from './admission.ts';
 import type { Authentication } from './authentication.ts';
 import type { BoundSessions } from './bound-sessions.ts';
 import type { ClientConnections } from './client-connections.ts';
 import type { LocalSessions } from './local-sessions.ts';
-import type { Reading } from './reading.ts';
+import type { Scheduler } from './scheduler.ts';
 import type { SessionLeases } from './session-leases.ts';
 
 export interface RequestParts {
@@ -15,5 +16,6 @@ export interface RequestParts {
   readonly leases: SessionLeases;
   readonly locals: LocalSessions;
   readonly authentication: Authentication;
-  readonly reading: Reading;
+  readonly admission: Admission;
+  readonly scheduler: Scheduler;
 }

@@ -4,6 +4,7 @@
  */
 
 import { JuteReader, OpCode } from '@zabra/protocol';
+import { ENTRY_WORK, LIGHT_READ_BYTES } from '../../ops/tuning.ts';
 import type { NodeStore } from '../../tree/node-store.ts';
 import type { ClientConnection } from './client-connection.ts';
 
@@ -17,9 +18,6 @@ export const SCANS: ReadonlySet<number> = new Set([
   OpCode.filteredList,
   OpCode.filteredListWithStatsAndData,
 ]);
-/** Applies to the request, and to the data that it reads. */
-const LIGHT_BYTES_MAX = 16 * 1024;
-const LIGHT_CHILDREN_MAX = 128;
 
 const r = new JuteReader();
 
@@ -37,11 +35,11 @@ export function hasLightRequest({ queue, reader }: ClientConnection, nodes: Node
 }
 
 function isLight(opcode: number, frameBytes: number, nodes: NodeStore): boolean {
-  if (frameBytes > LIGHT_BYTES_MAX) return false;
+  if (frameBytes > LIGHT_READ_BYTES) return false;
   const isList = opcode === OpCode.getChildren || opcode === OpCode.getChildren2;
   if (!isList && opcode !== OpCode.getData) return !SCANS.has(opcode);
   const ref = nodes.find(r.string() ?? '');
   if (ref === 0) return true;
-  if (isList) return nodes.childCount(ref) <= LIGHT_CHILDREN_MAX;
-  return nodes.dataBytes(ref) <= LIGHT_BYTES_MAX;
+  if (isList) return nodes.childCount(ref) * ENTRY_WORK <= LIGHT_READ_BYTES;
+  return nodes.dataBytes(ref) <= LIGHT_READ_BYTES;
 }

@@ -24,7 +24,7 @@ import { formOf } from '../../ops/request-form.ts';
 import { RequestKind } from '../../ops/table.ts';
 import type { SaslAnswer as WorldAnswer } from '../api/ready.ts';
 import type { ServerContext } from '../context/server-context.ts';
-import { Admission } from './admission.ts';
+import type { Admission } from './admission.ts';
 import { AuditLog } from './audit-log.ts';
 import type { Authentication } from './authentication.ts';
 import type { BoundSessions } from './bound-sessions.ts';
@@ -32,7 +32,7 @@ import { CannedReplies, NO_BODY, ZXID_OF_AUTH } from './canned.ts';
 import { type ClientConnection, PendingRequest } from './client-connection.ts';
 import type { ClientConnections } from './client-connections.ts';
 import type { LocalSessions } from './local-sessions.ts';
-import type { Reading } from './reading.ts';
+import type { Scheduler } from './scheduler.ts';
 import { Replies } from './replies.ts';
 import type { RequestParts } from './request-parts.ts';
 import type { OrderClient, Unanswered, WriteSequencer } from './write-sequencer.ts';
@@ -56,7 +56,7 @@ export class Requests implements OrderClient {
   readonly #sessions: BoundSessions;
   readonly #locals: LocalSessions;
   readonly #authentication: Authentication;
-  readonly #reading: Reading;
+  readonly #scheduler: Scheduler;
   readonly #current = new CurrentRequest();
   readonly #reader: JuteReader;
   readonly #replies: Replies;
@@ -73,10 +73,10 @@ export class Requests implements OrderClient {
     this.#sessions = parts.sessions;
     this.#locals = parts.locals;
     this.#authentication = parts.authentication;
-    this.#reading = parts.reading;
+    this.#scheduler = parts.scheduler;
     this.#reader = new JuteReader(server.config.juteMaxBufferBytes);
-    this.admission = new Admission(server);
-    this.#replies = new Replies(server, this.admission, parts.reading);
+    this.admission = parts.admission;
+    this.#replies = new Replies(server, this.admission, parts.scheduler);
     this.#audit = new AuditLog(server);
     this.#canned = new CannedReplies(server);
   }
@@ -95,8 +95,8 @@ export class Requests implements OrderClient {
     const request = this.#current;
     const { hi, lo } = session;
     request.set(hi, lo, xid, opcode, buffer, r.position, end, connection.identities);
-    this.#reading.beforeRequest(connection, opcode, end - start);
-    return this.#onRequest(connection, request) && this.#reading.takesMore(connection);
+    this.#scheduler.beforeRequest(connection, opcode, end - start);
+    return this.#onRequest(connection, request) && this.#scheduler.goesOn(connection);
   }
 
   #onRequest(connection: ClientConnection, request: CurrentRequest): boolean {
@@ -116,8 +116,8 @@ export class Requests implements OrderClient {
     if (opcode === OpCode.sasl) return this.#onSasl(connection, request);
     if (!this.#authentication.admits(connection))
       return this.#onUnauthenticated(connection, request);
-    // If the session is closing or has moved, closing the connection is the only response.
     session.activeMs = this.#server.nowMs();
+    // If the session is closing or has moved, closing the connection is the only response.
     const isLocal = this.#locals.touch(hi, lo, session.timeoutMs);
     if (!isLocal && !order.touch(session, opcode)) return connection.state === 'open';
     if (opcode === OpCode.ping) {
@@ -135,7 +135,7 @@ export class Requests implements OrderClient {
     if (this.admission.isFull) this.#wait(connection, request, 'held');
     else if (connection.queue.length > 0) this.#wait(connection, request, 'read');
     else this.#replies.read(connection, request, this.#server.nowMs());
-    return this.#readsOn(connection);
+    return true;
   }
 
   /** Returns false and closes the connection if a request of this size cannot be admitted now. */
@@ -211,8 +211,8 @@ export class Requests implements OrderClient {
       return;
     }
     const frame = connection.beginReply(pending.cxid);
-    const { state, headroom } = this.#server;
-    if (headroom.isRefusing) headroom.onOutcome(connection, result.code, pending.frameBytes);
+    const { state, overload } = this.#server;
+    if (overload.writes.isRefusing) overload.writes.onOutcome(result.code, pending.frameBytes);
     // The leader does not know local sessions, so it refuses with a different code.
     const isLocalRefusal = pending.err !== ErrorCode.OK && result.type === OpCode.error;
     const code = isLocalRefusal
@@ -253,22 +253,21 @@ export class Requests implements OrderClient {
     this.#sessions.onClosed(hi, lo);
   }
 
-  /** Resumes held requests and paused connections. */
+  /** Resumes held requests. */
   resume(): void {
     const admission = this.admission;
     for (let next = admission.release(); next !== null; next = admission.release()) {
       this.#dispatch(next);
     }
-    admission.resume((connection) => this.#reading.later(connection));
   }
 
-  /** The output has drained; answers the requests that waited for it. */
+  /** Answers the requests that waited for the scheduler. */
   goOn(connection: ClientConnection): void {
     this.#replies.drain(connection);
   }
 
   #onWrite(connection: ClientConnection, request: CurrentRequest): boolean {
-    const { state, stats, headroom } = this.#server;
+    const { state, stats, overload } = this.#server;
     const { opcode, start, end } = request;
     if (!state.isOrderable(opcode)) {
       const why = 'the leader does not support this operation';
@@ -284,7 +283,10 @@ export class Requests implements OrderClient {
       this.#log('PrepRequestProcessor', message);
       return this.#answer(this.#canned.of(connection, request, ErrorCode.MARSHALLINGERROR));
     }
-    if (headroom.isRefusing && headroom.refusesEarly(request, connection)) {
+    if (
+      overload.writes.isRefusing &&
+      overload.writes.refusesEarly(request, connection.remoteHost)
+    ) {
       return this.#answer(this.#canned.refusal(connection, request));
     }
     // The leader must also find it malformed, even if it supports more operations than we do.
@@ -292,20 +294,13 @@ export class Requests implements OrderClient {
     // Trailing bytes after the path are not part of the record.
     const bodyEnd = opcode === OpCode.sync ? this.#reader.rangeEnd : request.end;
     const pending = this.#enqueueWrite(connection, request, bodyEnd);
-    return !pending.closes && this.#readsOn(connection);
-  }
-
-  /** False if the connection must wait until fewer requests are in progress. */
-  #readsOn(connection: ClientConnection): boolean {
-    const mustWait = this.admission.mustWait(connection);
-    if (mustWait) this.admission.putOff(connection);
-    return !mustWait;
+    return !pending.closes;
   }
 
   /** Returns false if reading from the connection must stop for now. */
   #answer(canned: PendingRequest): boolean {
     this.#replies.answerInTurn(canned);
-    return !canned.closes && this.#readsOn(canned.connection);
+    return !canned.closes;
   }
 
   #enqueueWrite(
@@ -444,7 +439,7 @@ export class Requests implements OrderClient {
     pending.closes = code !== ErrorCode.OK;
     pending.saslToken = token;
     this.#settle(pending, 'canned');
-    if (!pending.closes) this.#reading.later(connection);
+    if (!pending.closes) this.#scheduler.later(connection);
   }
 
   /** Closes a connection that sends any request, even a ping, before it has authenticated. */

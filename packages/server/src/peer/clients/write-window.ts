@@ -1,6 +1,6 @@
 /**
  * Limits the number of write requests in flight, so that bulk writers do not delay other clients
- * (ADR 34). A bulk writer is a client that sends many writes without waiting for the replies. The
+ * (ADR 49). A bulk writer is a client that sends many writes without waiting for the replies. The
  * limit applies only to bulk writers, and only while other clients are also writing.
  *
  * Like the congestion window in TCP's BBR, the limit is computed from measurements. It is roughly
@@ -8,16 +8,7 @@
  * building a long queue.
  */
 
-/** A connection with this many unanswered requests counts as pipelining for `PIPELINE_MS`. */
-export const PIPELINE_LENGTH = 32;
-export const PIPELINE_MS = 1000;
-export const WINDOW_MIN = 128;
-const PERIOD_MS = 100;
-/** The window applies for this long after the last write of a client that does not pipeline. */
-const PROTECTED_MS = 1000;
-/** The tolerated delay, as a multiple of the lowest commit latency; at least `QUEUE_MS_MIN`. */
-const ROUND_TRIPS = 3;
-const QUEUE_MS_MIN = 8;
+import { MEASURE_MS, PATIENCE_MS, ROUND_TRIPS, WINDOW_MIN, YIELD_MS } from '../../ops/tuning.ts';
 
 export class WriteWindow {
   size = Number.POSITIVE_INFINITY;
@@ -30,13 +21,13 @@ export class WriteWindow {
 
   /** A write of a client of this server was applied. */
   onApplied(nowMs: number, latencyMs: number, isLight: boolean): void {
-    if (isLight) this.#protectedUntilMs = nowMs + PROTECTED_MS;
+    if (isLight) this.#protectedUntilMs = nowMs + PATIENCE_MS;
     if (latencyMs < this.#fastestMs) this.#fastestMs = latencyMs;
     if (latencyMs > this.#slowestMs) this.#slowestMs = latencyMs;
     this.#count++;
     const elapsedMs = nowMs - this.#periodStartMs;
-    if (elapsedMs < PERIOD_MS) return;
-    const queueMs = Math.max(QUEUE_MS_MIN, ROUND_TRIPS * this.#fastestMs);
+    if (elapsedMs < MEASURE_MS) return;
+    const queueMs = Math.max(2 * YIELD_MS, ROUND_TRIPS * this.#fastestMs);
     const size = Math.max(WINDOW_MIN, (this.#count / elapsedMs) * queueMs);
     // The smallest window causes no queue, so it shows whether disks or links have become slower.
     if (size === WINDOW_MIN && this.size === WINDOW_MIN) this.#fastestMs = Number.POSITIVE_INFINITY;

@@ -29,7 +29,7 @@ import type { TreeWitness } from '../../zab/testimony.ts';
 import { memberPace, stateOptions, storageOptions } from '../api/options.ts';
 import type { PeerConfig } from '../api/peer-config.ts';
 import { type LogLevel, Ready } from '../api/ready.ts';
-import { Headroom } from '../headroom/headroom.ts';
+import { Overload } from '../overload/overload.ts';
 import { ServerStats } from './server-stats.ts';
 import { StateRecovery } from './state-recovery.ts';
 import { MESSAGE_LENGTH_MAX } from './text-limits.ts';
@@ -49,7 +49,7 @@ export class ServerContext {
   readonly config: PeerConfig;
   readonly ready = new Ready();
   readonly stats = new ServerStats((path) => this.state.database.tree.nodes.find(path) !== 0);
-  readonly headroom: Headroom;
+  readonly overload: Overload;
   readonly state: ReplicatedState;
   readonly disk: Storage;
   readonly reader: DiskReader;
@@ -85,10 +85,9 @@ export class ServerContext {
     const options = { ...stateOptions(config, seed.seed), newSlab: seed.newSlab };
     this.state = new ReplicatedState(options, seed.hashes);
     this.state.database.events.onFired = (type) => this.stats.onWatchFired(type);
-    const { database } = this.state;
-    this.headroom = new Headroom(this.state, config, seed.disk, (...event) => this.log(...event));
-    database.admitsWatches = this.headroom.admitsWatches.bind(this.headroom);
-    database.admitsBuffer = (bytes) => this.headroom.admitsBuffer(bytes);
+    const log = (level: LogLevel, message: string) => this.log(level, 'Headroom', message);
+    const { state, stats } = this;
+    this.overload = new Overload({ state, config, reader: seed.disk, stats, log });
     this.reader = seed.disk;
     this.hashes = seed.hashes;
     this.prng = new Prng(seed.seed);
@@ -120,6 +119,7 @@ export class ServerContext {
     if (this.pace.lagMs > 0) this.stats.pauseMs.add(Math.round(this.pace.lagMs));
     this.clock.nowMs = nowMs;
     this.clock.wallMs = wallMs;
+    this.overload.onTurn(nowMs);
   }
 
   /** Monotonic, milliseconds; the same throughout a turn. */
@@ -154,7 +154,7 @@ export class ServerContext {
   /** Applies a committed transaction. The result is valid until the next call. */
   apply(proposal: Proposal): ReturnType<ReplicatedState['apply']> {
     const { buffer, start, end } = proposal;
-    this.headroom.onApplied(proposal);
+    this.overload.writes.onApplied(proposal);
     const result = this.state.apply(buffer, start, end);
     assert(!result.isMalformed, 'Cannot apply a committed transaction: it is malformed');
     this.stats.onApplied(txnType(buffer, start), buffer, start, end);

@@ -50,8 +50,6 @@ export interface Proposer {
 
 /** How many bytes a typical transaction adds to its request body. */
 const TXN_MORE_BYTES = 128;
-/** Expired sessions close in batches, because together they may own most of the tree. */
-const CLOSING_BYTES_MAX = 2 << 20;
 const NO_BODY = new Uint8Array(0);
 const NO_IDENTITIES: readonly Id[] = [];
 
@@ -74,7 +72,8 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
   #closingBytes = 0;
   #lastCloseZxid = 0;
   readonly #deadOwners = new RingQueue<readonly [hi: number, lo: number]>();
-  readonly #isClosingMany = (): boolean => this.#closingBytes > CLOSING_BYTES_MAX;
+  /** Expired sessions close in batches, because together they may own most of the tree. */
+  readonly #isClosingMany = (): boolean => this.#closingBytes > this.#server.overload.queueBytes;
   #isOver = false;
   #isPaused = false;
 
@@ -86,7 +85,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     this.#reaper = new NodeReaper(server, (request) => this.#order(request, null, this));
     const { localSessionsEnabled, ensemble } = server.config;
     this.#closed = localSessionsEnabled && ensemble !== null ? new ClosedSessions() : null;
-    server.headroom.reset();
+    server.overload.writes.reset();
     // A new term restarts the timeout of every session.
     server.state.database.sessions.forEach((hi, lo, timeoutMs) => {
       this.#tracker.track(hi, lo, timeoutMs, server.nowMs());
@@ -259,7 +258,8 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
   #order(request: OpRequest, pending: PendingRequest | null, owner: SessionOwner): void {
     if (this.#isOver) return;
     assert(!this.#isPaused, 'Cannot propose a write during a leadership transfer');
-    const { state, stats, headroom } = this.#server;
+    const { state, stats } = this.#server;
+    const { writes } = this.#server.overload;
     const code = this.#checkSession(request, owner);
     const isLocal =
       code === ErrorCode.SESSIONEXPIRED && this.#isOfLocalSession(request, pending, owner);
@@ -267,7 +267,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     const { txnLog } = this.#server.disk;
     const entry = txnLog.begin(request.end - request.start + TXN_MORE_BYTES);
     const start = entry.position;
-    const isRefused = headroom.isRefusing && headroom.refusesWrite(request, state.pending);
+    const isRefused = writes.isRefusing && writes.refuses(request, state.pending);
     const refusal = isRefused ? ErrorCode.SYSTEMERROR : ErrorCode.OK;
     const sessionError = (isLocal ? ErrorCode.OK : code) || refusal;
     const ephemeralError =
@@ -277,7 +277,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     if (pending !== null) stats.orderWaitMs.add(this.#server.nowMs() - pending.receivedMs);
     stats.proposalBytes.add(entry.position - start);
     const proposal = txnLog.end(zxid);
-    headroom.onOrdered(proposal);
+    writes.onOrdered(proposal);
     this.#origins.push(pending);
     this.#proposer.propose(proposal);
   }

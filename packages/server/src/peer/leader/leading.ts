@@ -20,13 +20,12 @@ import type {
   SnapshotStream,
   SyncKind,
 } from '../../zab/zab-host.ts';
-import { FullLeader } from '../headroom/full-leader.ts';
-import { QuorumHeadroom } from '../headroom/quorum-headroom.ts';
-import { Level } from '../headroom/resource-headroom.ts';
 import type { Campaign } from '../member/campaign.ts';
 import type { MemberContext } from '../member/member-context.ts';
 import { type ReconfigContext, validateReconfig } from '../member/reconfig-validator.ts';
 import { RoleHost } from '../member/role-host.ts';
+import { LeaderPressure } from '../overload/leader-pressure.ts';
+import { Level } from '../overload/pressure.ts';
 import { LeaderSequencer } from './leader-sequencer.ts';
 
 export class Leading extends RoleHost implements LeaderHost {
@@ -44,13 +43,7 @@ export class Leading extends RoleHost implements LeaderHost {
   #syncedAtMs: number;
   readonly #beganMs = this.nowMs();
   readonly #restoreOffers = new RestoreOffers();
-  readonly #headroom = new QuorumHeadroom(this.server.headroom, this);
-  readonly #fullLeader = new FullLeader({
-    disk: this.server.headroom.disk,
-    quorum: this.#headroom,
-    log: (level, source, message) => this.log(level, source, message),
-    handOver: (sid) => this.leader.handOver(sid),
-  });
+  readonly #pressure = new LeaderPressure(this.server.overload, this);
 
   constructor(parts: MemberContext, campaign: Campaign, onLeft: (reason: string) => void) {
     super(parts, campaign, onLeft, parts.membership.sid);
@@ -120,18 +113,18 @@ export class Leading extends RoleHost implements LeaderHost {
   }
 
   openSnapshot(learnerZxid: number): SnapshotStream {
-    const { state, headroom } = this.server;
+    const { state, overload } = this.server;
     // A learner whose snapshot has the zxid e:0 cannot tell that the other members have the same
     // data. As leader, it would send them snapshots for which they may have no space.
     const isUnchanged = counterOf(state.lastProcessedZxid) === 0 && this.#startZxid > learnerZxid;
-    const isScarce = headroom.disk.level !== Level.AMPLE;
+    const isScarce = overload.disk.level !== Level.AMPLE;
     return isUnchanged && isScarce ? state.openStream(this.#startZxid) : state.openStream();
   }
 
   openHistory(afterZxid: number, untilZxid: number): HistoryStream | null {
-    const { disk, headroom } = this.server;
+    const { disk, overload } = this.server;
     // If our disk is filling up, the learner probably has no space for a snapshot.
-    return disk.openHistory(afterZxid, untilZxid, headroom.disk.level !== Level.AMPLE);
+    return disk.openHistory(afterZxid, untilZxid, overload.disk.level !== Level.AMPLE);
   }
 
   onEstablished(epoch: number): void {
@@ -168,6 +161,10 @@ export class Leading extends RoleHost implements LeaderHost {
     this.order?.pause(isDraining);
     if (isDraining) kept.begin();
     else kept.goOn();
+  }
+
+  transferTo(sid: number): string | null {
+    return this.leader.handOver(sid);
   }
 
   onRetiring(): void {
@@ -257,10 +254,7 @@ export class Leading extends RoleHost implements LeaderHost {
 
   tick(): void {
     this.leader.tick();
-    if (this.order !== null) {
-      this.#headroom.tick(this.leader.handlers);
-      this.#fullLeader.tick(this.nowMs());
-    }
+    if (this.order !== null) this.#pressure.tick(this.leader.handlers);
     this.order?.tick();
     this.#watchDisk();
   }

@@ -19,7 +19,7 @@ export class SoloServer implements Proposer {
   readonly #clients: Clients;
   readonly #proposals: Proposals;
   readonly #verifiers: readonly QuorumVerifier[];
-  #headroomVersion = -1;
+  #measuredVersion = -1;
 
   constructor(server: ServerContext, clients: Clients) {
     this.#server = server;
@@ -66,14 +66,11 @@ export class SoloServer implements Proposer {
   }
 
   tick(): void {
-    const { headroom } = this.#server;
-    if (headroom.version !== this.#headroomVersion) {
-      this.#headroomVersion = headroom.version;
-      headroom.decide(
-        headroom.ownRefusals,
-        headroom.appliedCost + headroom.slackBytes,
-        'memory or disk is full',
-      );
+    const { overload } = this.#server;
+    if (overload.version !== this.#measuredVersion) {
+      const { version, writes, ownRefusals, slackBytes } = overload;
+      this.#measuredVersion = version;
+      writes.decide(ownRefusals, writes.appliedCost + slackBytes, 'memory or disk is full');
     }
     this.order.tick();
   }

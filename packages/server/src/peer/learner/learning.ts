@@ -23,13 +23,12 @@ import type { Proposal } from '../../zab/proposal.ts';
 import type { Vote } from '../../zab/vote.ts';
 import type { LearnerHost, PacketLink } from '../../zab/zab-host.ts';
 import type { Unanswered } from '../clients/write-sequencer.ts';
-import { DiskOverrun } from '../headroom/disk-overrun.ts';
-import { HeadroomReport } from '../headroom/headroom-report.ts';
 import type { Campaign } from '../member/campaign.ts';
 import type { LearnerMaster } from '../member/learner-masters.ts';
 import type { MemberContext } from '../member/member-context.ts';
 import type { QuorumLink } from '../member/peer-links.ts';
 import { RoleHost } from '../member/role-host.ts';
+import { FollowerPressure } from '../overload/follower-pressure.ts';
 import { LearnerSequencer } from './learner-sequencer.ts';
 import { ObserverService } from './observer-service.ts';
 import { SnapshotIntake } from './snapshot-intake.ts';
@@ -66,12 +65,10 @@ export class Learning extends RoleHost implements LearnerHost {
   /** The log is being truncated; settling must wait until storage reports completion. */
   isTruncating = false;
   readonly #beganMs = this.server.nowMs();
-  readonly #overrun = new DiskOverrun(this.server.headroom);
+  readonly #pressure = new FollowerPressure(this.server.overload);
   #intake: SnapshotIntake | null = null;
   #isReplacingLog = false;
   #installToken = 0;
-  /** Null until UPTODATE, or if the leader does not take headroom reports. */
-  #headroomReport: HeadroomReport | null = null;
   /** According to the leader, the local history is not the same as its own. */
   #isHistoryStrange = false;
   #truncationEnd: TruncationEnd = 'none';
@@ -212,7 +209,7 @@ export class Learning extends RoleHost implements LearnerHost {
   receiveSnapshot(link: PacketLink, zxid: number): void {
     this.closeKept('the leader is sending a snapshot');
     this.log('info', 'Learner', `Getting a snapshot from leader 0x${zxidToHex(zxid)}`);
-    this.server.headroom.measure();
+    this.server.overload.measure();
     this.#isReplacingLog = this.needsLogReplaced;
     this.#intake = new SnapshotIntake(this.server.state.beginLoad(), zxid);
     (link as QuorumLink).packets.enterRaw();
@@ -238,17 +235,17 @@ export class Learning extends RoleHost implements LearnerHost {
 
   /** The leader's tree may be larger than ours. The missing transactions may then still fit. */
   #lackOfRoom(intake: SnapshotIntake): string | null {
-    const { headroom } = this.server;
-    const why = this.#isReplacingLog ? headroom.disk.whyNoSnapshot(intake.bytes, 'repair') : null;
+    const { overload } = this.server;
+    const why = this.#isReplacingLog ? overload.disk.whyNoSnapshot(intake.bytes, 'repair') : null;
     if (why === null) return null;
-    headroom.postponeLogReplacement();
+    overload.disk.postponeFetch();
     return `its snapshot cannot be stored: ${why}`;
   }
 
   /** Frees the current tree if both do not fit. If the snapshot fails, it is reloaded from disk. */
   #makeRoomFor(intake: SnapshotIntake): void {
-    const { state, headroom } = this.server;
-    if (state.released !== null || intake.load.bytes < headroom.memory.headroomBytes) return;
+    const { state, overload } = this.server;
+    if (state.released !== null || intake.load.bytes < overload.ledger.roomBytes) return;
     this.log('info', 'Learner', 'Releasing the current tree to free memory for the snapshot');
     this.isMemoryUnbacked = true;
     state.release();
@@ -259,7 +256,7 @@ export class Learning extends RoleHost implements LearnerHost {
   }
 
   get needsLogReplaced(): boolean {
-    return this.server.headroom.needsLogReplaced;
+    return this.#pressure.needsLogReplaced;
   }
 
   keepHistory(): void {
@@ -294,7 +291,7 @@ export class Learning extends RoleHost implements LearnerHost {
     this.isMemoryUnbacked = true;
     committedLog.clear();
     committedLog.setBase(intake.zxid);
-    this.server.headroom.postponeLogReplacement();
+    this.server.overload.disk.postponeFetch();
     if (!config.reconfigEnabled) this.parts.reconfiguration.show();
     const digest = config.digestEnabled ? (isExact ? state.digest() : UNKNOWN_DIGEST) : null;
     const { zxid } = intake;
@@ -371,18 +368,15 @@ export class Learning extends RoleHost implements LearnerHost {
   }
 
   #beginHeadroomReports(): void {
-    const { headroom } = this.server;
-    headroom.reset();
+    this.server.overload.writes.reset();
     this.onRefusals(0);
     if (this.isObserver || this.leaderVersion < Since.HEADROOM) return;
-    this.#headroomReport = new HeadroomReport(headroom, (...report) => {
-      this.learner.handOver?.sayHeadroom(...report);
-    });
+    this.#pressure.send = (...report) => this.learner.handOver?.sayHeadroom(...report);
   }
 
   onRefusals(refusals: number): void {
     const who = 'memory or disk is full on the leader or on too many members';
-    this.server.headroom.decide(refusals, Number.POSITIVE_INFINITY, who);
+    this.server.overload.writes.decide(refusals, Number.POSITIVE_INFINITY, who);
   }
 
   #serveObservers(order: LearnerSequencer, epoch: number): void {
@@ -453,10 +447,9 @@ export class Learning extends RoleHost implements LearnerHost {
       this.#sayReady = null;
     }
     this.learner.tick();
-    this.observers?.master.tick(this.server.headroom.refusals);
-    this.#headroomReport?.tick();
+    this.observers?.master.tick(this.server.overload.writes.refusals);
     if (!this.learner.serving) return;
-    const doubt = this.stateCheck.tick() ?? this.#overrun.tick(this.server.nowMs());
+    const doubt = this.stateCheck.tick() ?? this.#pressure.tick();
     if (doubt !== null) this.leave(doubt);
   }
 

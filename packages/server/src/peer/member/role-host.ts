@@ -54,7 +54,7 @@ export abstract class RoleHost implements CommitSink {
     this.campaign = campaign;
     this.server = parts.server;
     this.sid = parts.server.config.sid;
-    this.limits = zabLimits(parts.server.config, () => parts.server.headroom.memory.queueBytesMax);
+    this.limits = zabLimits(parts.server.config, () => parts.server.overload.queueBytes);
     this.pace = parts.server.pace;
     this.storage = parts.server.disk;
     this.txnLog = parts.server.disk.txnLog;

@@ -188,7 +188,7 @@ export class EnsembleRestore {
   }
 
   #objectionTo({ load, zxid, sizeBytes }: RestoreUpload): string | null {
-    const { disk, headroom } = this.#parts.server;
+    const { disk, overload } = this.#parts.server;
     const { learning, serving } = this.#owner;
     if (!serving) return 'this server has no leader';
     if (learning !== null && learning.leaderVersion < Since.RESTORE) {
@@ -199,7 +199,7 @@ export class EnsembleRestore {
     // If the restore failed after raising its epoch that far, no leader would admit this member.
     const epochMax = Math.min(disk.acceptedEpoch + EPOCH_JUMP_MAX, EPOCH_MAX) - EPOCH_LEAP;
     if (epochMinOf(zxid) > epochMax) return `its epoch ${epochOf(zxid)} is too high. ${OFFLINE}`;
-    return headroom.disk.whyNoSnapshot(sizeBytes, 'repair');
+    return overload.disk.whyNoSnapshot(sizeBytes, 'repair');
   }
 
   #onTally(attempt: Attempt, { waiting, differing, absent, unsupported }: RestoreTally): void {

@@ -3,7 +3,7 @@
 import type { ServerContext } from '../context/server-context.ts';
 import type { ServerStats } from '../context/server-stats.ts';
 import type { Summary } from '../context/summary.ts';
-import type { Headroom } from '../headroom/headroom.ts';
+import type { Overload } from '../overload/overload.ts';
 import type { IntegrityView } from './integrity.ts';
 import type { LimitMonitor } from './limit-monitor.ts';
 
@@ -20,7 +20,9 @@ export interface MetricView {
   readonly globalSessionCount: number;
   readonly localSessionCount: number;
   readonly integrity: Pick<IntegrityView, keyof IntegrityView>;
-  readonly headroom: Headroom;
+  readonly overload: Overload;
+  /** The memory of the transactions that are kept or queued for the disk and other members. */
+  readonly replicationBytes: number;
   readonly limits: Pick<LimitMonitor, 'quotas' | 'quotaRefusals' | 'sequences' | 'lists'>;
   readonly uptimeMs: number;
   readonly quorumSize: number;

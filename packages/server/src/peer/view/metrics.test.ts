@@ -28,7 +28,7 @@ describe('the table of metrics', () => {
     lead(fixture, 0, 0);
     const rows = fixture.peer.metrics();
     assert.ok(rows.length > 40, `only ${rows.length} metrics`);
-    assert.equal(new Set(rows.map(({ name }) => name)).size, rows.length);
+    assert.equal(new Set(rows.map(({ name, key }) => `${name} ${key}`)).size, rows.length);
     for (const { name, help, kind, value, summary } of rows) {
       assert.match(name, NAME);
       assert.ok(!name.startsWith('zk_'), name);

@@ -4,7 +4,7 @@
  * except for those that begin with `zabra_`. Values are read from `PeerView` on demand.
  */
 
-import { HEADROOM_METRICS } from './headroom-metrics.ts';
+import { OVERLOAD_METRICS } from './overload-metrics.ts';
 import { LIMIT_METRICS } from './limit-metrics.ts';
 import {
   counter,
@@ -246,7 +246,9 @@ const OWN_METRICS: readonly MetricSpec[] = [
     (v) => v.server.disk.unsyncedBytes,
   ),
   // -1 if unknown.
-  gauge('zabra_disk_free_bytes', 'Free disk space, in bytes', (v) => v.headroom.disk.freeBytes),
+  gauge('zabra_disk_free_bytes', 'Free disk space, in bytes', (v) =>
+    Number.isFinite(v.overload.disk.freeBytes) ? v.overload.disk.freeBytes : -1,
+  ),
   gauge(
     'zabra_certificate_expiry_timestamp_seconds',
     'Earliest expiry of the loaded TLS certificates, as Unix time; 0 without TLS',
@@ -336,7 +338,7 @@ const INTEGRITY_METRICS: readonly MetricSpec[] = [
 export const METRICS: readonly MetricSpec[] = [
   ...OWN_METRICS,
   ...INTEGRITY_METRICS,
-  ...HEADROOM_METRICS,
+  ...OVERLOAD_METRICS,
   ...LIMIT_METRICS,
   ...PIPELINE_METRICS,
 ];

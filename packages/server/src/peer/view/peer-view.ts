@@ -240,8 +240,18 @@ export class PeerView implements AdminView, MetricView {
     return this.#member?.leading?.leader.epoch ?? this.server.disk.currentEpoch;
   }
 
-  get headroom(): ServerContext['headroom'] {
-    return this.server.headroom;
+  get replicationBytes(): number {
+    const { committedLog, disk } = this.server;
+    const role = this.#member?.leading?.leader ?? this.#member?.learning?.observers?.master;
+    const queued = [...(role?.handlers.values() ?? [])].map(({ queuedBytes }) => queuedBytes);
+    return queued.reduce(
+      (sum, bytes) => sum + bytes,
+      committedLog.bytesFrom(0) + disk.unsyncedBytes,
+    );
+  }
+
+  get overload(): ServerContext['overload'] {
+    return this.server.overload;
   }
 
   get zxidsLeft(): number {

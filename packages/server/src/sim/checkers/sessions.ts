@@ -193,6 +193,8 @@ export class Sessions {
     record.open.delete(request);
     if (record.isReadOnly) this.readOnlyReplyCount++;
     if (request.code === ErrorCode.NOTREADONLY) return this.#onReadOnly(record, issued);
+    // A server may lack the memory for a watch.
+    if (request.code === ErrorCode.OPERATIONTIMEOUT && request.watcher !== null) return;
     if (WRITES.has(request.op)) this.#checkWrite(record, issued);
     else this.#checkRead(record, issued);
     this.#arm(record, request);

@@ -105,6 +105,17 @@ export class Stage {
     this.recover();
   }
 
+  /** Starts the servers, each with one busy client. */
+  openForResidents(): void {
+    this.recover(0);
+    for (const sid of this.sids) {
+      const resident = new Resident(this.#world, sid, sid, 4 * this.plan.tickTimeMs);
+      this.residents.push(resident);
+      resident.work(WORK_US / 4);
+    }
+    this.recover(0);
+  }
+
   get #world(): ResidentWorld {
     const { clock, net, prng, plan, ensemble } = this;
     const { sessions } = ensemble.checkers;
@@ -136,7 +147,7 @@ export class Stage {
   }
 
   /** Ends all faults, and waits until every member serves and every client is connected. */
-  recover(): void {
+  recover(restMs = REST_MS): void {
     this.net.heal();
     for (const server of this.ensemble.servers) {
       if (server.isRunning) continue;
@@ -145,8 +156,9 @@ export class Stage {
       for (const resident of this.residents) if (resident.sid === server.sid) resident.ask();
     }
     const untilMs = this.nowMs + RECOVERY_MS_MAX;
-    for (let sinceMs = this.nowMs; this.nowMs - sinceMs < REST_MS; this.run(REST_MS / 10)) {
+    for (let sinceMs = this.nowMs; ; this.run(REST_MS / 10)) {
       if (!this.#isHealthy()) sinceMs = this.nowMs;
+      else if (this.nowMs - sinceMs >= restMs) return;
       expectThat(this.nowMs < untilMs, RECOVERY, () => this.describe());
     }
   }

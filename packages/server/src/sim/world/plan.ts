@@ -5,6 +5,7 @@
  */
 
 import type { Prng } from '@zabra/protocol';
+import type { PeerConfig } from '../../peer/api/peer-config.ts';
 import { drawHierarchy, MAJORITIES } from './hierarchy.ts';
 import type { PaceOptions } from './process-life.ts';
 import type { DiskOptions } from './sim-disk.ts';
@@ -90,6 +91,8 @@ export function drawPlan(prng: Prng) {
     localSessions: drawLocalSessions(prng, voterCount),
     /** Members authenticate to each other; the checkers then do not parse their traffic. */
     quorumSasl: false,
+    /** Settings that differ from those in `member-config.ts`. */
+    settings: {} as Partial<PeerConfig>,
     /** A member enters read-only mode after this long without a leader; -1: never. */
     readOnlyAfterMs: prng.pick([-1, 100, 500, 1500]),
     /** The groups and weights of the first configuration. */

@@ -17,7 +17,9 @@ import {
   type ListenKind,
   type LogEvent,
   type Output,
+  takeOutput,
 } from '../../peer/api/ready.ts';
+import { TLS_HOST_PREFIX } from './member-config.ts';
 import type { Planned } from './sim-clock.ts';
 import type { SimConfigStore } from './sim-config-store.ts';
 import type { SimDisk } from './sim-disk.ts';
@@ -96,6 +98,7 @@ export class ProcessLife<M extends Machine> {
 
   constructor(world: LifeWorld, observer: LifeObserver, machine: M) {
     this.machine = machine;
+    machine.ready.takesShared = true;
     this.#world = world;
     this.#observer = observer;
     this.#busyUntilUs = world.clock.nowUs;
@@ -131,6 +134,14 @@ export class ProcessLife<M extends Machine> {
     this.#unheard.clear();
   }
 
+  *openOutputs(): Iterable<Output> {
+    for (const links of [this.#clients, this.#links]) {
+      for (const { output, endpoint } of links.values()) {
+        if (output !== null && endpoint !== null) yield output;
+      }
+    }
+  }
+
   /** The process does nothing for a while, as when its machine is suspended. */
   pause(us: number): void {
     this.#busyUntilUs = Math.max(this.#busyUntilUs, this.#world.clock.nowUs + us);
@@ -158,6 +169,7 @@ export class ProcessLife<M extends Machine> {
     this.#turn = null;
     const inbox = this.#inbox.splice(0, this.#world.pace().inputsMax);
     try {
+      this.#readBacklogs();
       this.machine.onClock(watch.nowMs(), watch.wallMs());
       for (const input of inbox) input(this.machine);
       this.machine.flushLog();
@@ -178,6 +190,14 @@ export class ProcessLife<M extends Machine> {
     }
     const isSoon = wantsTurn || this.#inbox.length > 0;
     this.#plan(isSoon ? this.#busyUntilUs : Math.max(this.#busyUntilUs, clock.nowUs + TURN_US_MAX));
+  }
+
+  /** A real socket reports each write that completes, not only the last one. */
+  #readBacklogs(): void {
+    for (const { output, endpoint } of this.#clients.values()) {
+      if (output !== null && output.unsentBytes > 0)
+        output.unsentBytes = endpoint?.unsentBytes ?? 0;
+    }
   }
 
   #turnUs(inputCount: number): number {
@@ -221,10 +241,7 @@ export class ProcessLife<M extends Machine> {
       return;
     }
     const maySend = output.isWithheld !== true;
-    if (maySend && output.bytes.position > 0) {
-      endpoint.send(output.bytes.toBytes());
-      output.bytes.reset();
-    }
+    if (maySend && output.bytes.position > 0) endpoint.send(takeOutput(output));
     if (maySend && output.closeAfterFlush) {
       endpoint.endGently();
       this.#closedHere(link);
@@ -270,7 +287,7 @@ export class ProcessLife<M extends Machine> {
       this.#unheard.delete(link);
       const output = isLinkKind(kind)
         ? machine.onLinkOpen(kind, host, port)
-        : machine.onClientOpen(host, port, null);
+        : machine.onClientOpen(host, port, host.startsWith(TLS_HOST_PREFIX) ? [] : null);
       link.output = output;
       (link.isClient ? this.#clients : this.#links).set(output.id, link);
     });

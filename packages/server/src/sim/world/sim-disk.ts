@@ -95,6 +95,12 @@ export class SimDisk {
     };
   }
 
+  /** The size of all files. */
+  get usedBytes(): number {
+    const files = [this.#log, this.#snap].flatMap(({ names }) => [...names.files.values()]);
+    return files.reduce((sum, { visibleBytes }) => sum + visibleBytes, 0);
+  }
+
   /** Changes the latencies and fault rates for later requests. */
   setOptions(options: DiskOptions): void {
     this.#options = options;

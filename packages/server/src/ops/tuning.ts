@@ -1,0 +1,146 @@
+/**
+ * Every tuning constant of memory, disk and overload control, with its reason (ADR 49). The other
+ * files of that subsystem define none; `test/local/tidy` checks this.
+ */
+
+const KIB = 1024;
+const MIB = 1024 * KIB;
+
+// The memory budget; see `peer/overload/budget.ts`.
+
+/** A small server keeps this much, plus a part of its limit, for everything except data. */
+export const KEPT_SMALL_BYTES = 96 * MIB;
+/** Buffers and garbage grow with the limit. These five values define the documented capacity. */
+export const KEPT_SMALL_PART = 1 / 5;
+/** A large server keeps this much instead, plus a smaller part: its needs have stopped growing. */
+export const KEPT_LARGE_BYTES = 768 * MIB;
+/** Covers the fragmentation of a large tree. */
+export const KEPT_LARGE_PART = 1 / 20;
+/** A server below the documented minimum limit still stores something. */
+export const CAPACITY_PART_MIN = 1 / 4;
+/** Of the kept memory, for connections and watches: 2,000 connections at the minimum limit. */
+export const CLIENTS_PART = 0.2;
+/** Of the kept memory, for locks and sessions on a full server. */
+export const RESERVE_PART = 0.1;
+/** Of the kept memory, for the longest child list and for closing the largest session. */
+export const OPERATION_PART = 0.05;
+/** Of the kept memory, for each buffer account: a dozen large messages at the minimum limit. */
+export const BUFFER_PART = 0.09;
+/** Queued requests and events are on the JavaScript heap, which has a limit of its own. */
+export const BUFFER_BYTES_MAX = 1024 * MIB;
+/** Large requests wait once this part of an account is in use. The rest absorbs bursts. */
+export const WAIT_PART = 1 / 3;
+/** Watches keep this part of the capacity against growing data, so that a leak cannot take all. */
+export const WATCHES_PART = 1 / 3;
+/** ACLs are on the JavaScript heap, which is much smaller than the limit. They may use half. */
+export const ACL_HEAP_PART = 1 / 2;
+/** With less of the capacity left, memory is low. That leaves an operator time to react. */
+export const LOW_PART = 1 / 5;
+/** A smaller change of memory is noise: it neither ends a level nor is worth a compaction. */
+export const MARGIN_PART = 1 / 64;
+
+// Measured sizes.
+
+/** An idle connection, including the kernel's part. */
+export const CONNECTION_BYTES = 10 * KIB;
+/** The kernel's part, which counts towards a control group's limit. */
+export const SOCKET_BYTES = 4 * KIB;
+/** A TLS connection that transfers small messages. */
+export const TLS_BYTES = 80 * KIB;
+/** What Node adds to a TLS connection for large input, and keeps until it closes. */
+export const TLS_GROWTH_BYTES = 130 * KIB;
+/** A record on the heap: a session, a queued request or event, or a znode with a pending change. */
+export const OBJECT_BYTES = 400;
+/** A znode without its path and data. It also bounds a watch. */
+export const ZNODE_BYTES = 160;
+/** An ACL entry on the heap, without its text. */
+export const ACL_ENTRY_BYTES = 200;
+/** The blocks of a slab are up to a quarter larger than their content. */
+export const BLOCK_FACTOR = 1.25;
+/** One read from a socket. It arrives before the server can pause the socket. */
+export const READ_BYTES = 64 * KIB;
+
+// Which clients and requests are light.
+
+/** A write of this size is small: it holds a lock's path and owner, but no application data. */
+export const SMALL_BYTES = 2 * KIB;
+/** A small write has at most this many new ACL entries, because they cost more than their bytes. */
+export const SMALL_ACL_ENTRIES = 16;
+/** A session with this many ephemerals may be what is filling the server, so it gets no reserve. */
+export const RESERVE_EPHEMERALS = 1000;
+/** Input or output up to this size is part of a connection's fixed charge: two small writes. */
+export const LIGHT_BYTES = 4 * KIB;
+/** A read of this size takes about as long as its system calls, so it may overtake larger ones. */
+export const LIGHT_READ_BYTES = 16 * KIB;
+/** The watches of a light client: several hundred, which is enough for any recipe. */
+export const LIGHT_WATCH_BYTES = 128 * KIB;
+/** An address may open this many connections when memory is short: enough for an operator. */
+export const FEW_CONNECTIONS = 4;
+/** The evictor multiplies the charge of a stalled client by this, and of a sender by half. */
+export const BLAME_FACTOR = 4;
+
+// Periods.
+
+/** Between measurements of memory and of the commit rate. A measurement visits every watcher. */
+export const MEASURE_MS = 100;
+/** Under load, measure again once writes may have used this part of the room that was left. */
+export const MEASURE_PART = 1 / 8;
+/** After this time without progress, waiting for something no longer counts as helping. */
+export const PATIENCE_MS = 1000;
+/** Long enough for a purge, or for a large reply on a slow link. */
+export const GRACE_MS = 10_000;
+/** Between repetitions of a warning, or of a remedy that has not helped. */
+export const REPEAT_MS = 60_000;
+
+// The scheduler. One unit of work is the time to handle one byte.
+
+/** The work that a connection may cause in a turn without waiting: about a millisecond. */
+export const SHARE_WORK = 256 * KIB;
+/** Beyond this work in a turn, every connection waits, so that many shares cannot add up. */
+export const TURN_WORK = 16 * MIB;
+/** A second or two. A connection that forces more work into one turn is closed. */
+export const FATAL_WORK = 512 * MIB;
+/** The work of a request beyond its bytes, and of visiting a znode or an ACL entry. */
+export const ENTRY_WORK = 128;
+/** A connection with more unsent output is not served. This much keeps a fast link busy. */
+export const UNREAD_BYTES = MIB;
+/** How long connections over their share yield the CPU to a small write, which takes some turns. */
+export const YIELD_MS = 4;
+/** A connection with this many unanswered requests is pipelining. */
+export const PIPELINE_LENGTH = 32;
+/** This many writes in flight keep disks and links busy, and cause no noticeable queue. */
+export const WINDOW_MIN = 128;
+/** Pipelined writes may delay the others by this many times the lowest commit latency. */
+export const ROUND_TRIPS = 3;
+/** Events that a turn delivers at once, and in the background: about 0.2 ms. */
+export const TURN_EVENTS = 256;
+/** Delivering an event takes as long as finding this many watches, at about 25 ns each. */
+export const EVENT_LOOKUPS = 16;
+/** The socket write to a notified client takes as long as finding this many watches. */
+export const WRITE_LOOKUPS = 300;
+
+// The disk.
+
+/** The reserve for the log is this part of a small disk. */
+export const DISK_RESERVE_PART = 1 / 20;
+/** More than a second of writes at full speed, which is how old a report of free space can be. */
+export const DISK_RESERVE_BYTES_MAX = 256 * MIB;
+/** Requests that only use up a full disk, such as sessions and failures, may take this part. */
+export const ALLOWANCE_PART = 1 / 32;
+/** What even the most urgent snapshot leaves for concurrent writes to the log. */
+export const LOG_SPARE_BYTES = 128 * KIB;
+/** A high `autopurge.snapRetainCount` must not make an almost empty disk count as full. */
+export const KEPT_SNAPSHOTS = 3;
+
+// The process; see `daemon/memory-watch.ts`. Parts are of the memory limit.
+
+/** Between samples of the resident size. A sample takes some tens of microseconds. */
+export const SAMPLE_MS = 25;
+/** Above this size, garbage is collected early, because V8 does not know the limit. */
+export const COLLECT_PART = 0.75;
+/** Above this size, the capacity is lowered. The rest covers the reserve and one turn. */
+export const CEILING_PART = 0.9;
+/** Collections that are not urgent take at most this part of the time. */
+export const COLLECT_TIME_PART = 1 / 10;
+/** Free memory is checked after large input from this many TLS sockets: about 4 MiB. */
+export const TLS_SENDERS = 32;

@@ -1,0 +1,56 @@
+/**
+ * Rations the requests that the pressure table never refuses, but that use up a full server: new
+ * sessions, reconfigurations and failed writes (ADR 49). Together they may log a small part of the
+ * disk's reserve. After that, or once the memory's reserve is spent, each address gets one session
+ * or reconfiguration per second, so that an operator can still connect and delete data.
+ */
+
+import { isSameHost } from '@zabra/protocol';
+import { ALLOWANCE_PART, OBJECT_BYTES, PATIENCE_MS } from '../../ops/tuning.ts';
+import { isRefused, Level, type Levels, PRESSURE } from './pressure.ts';
+
+/** A client's IPv6 address arrives in Java's long form. */
+export function isLoopback(address: string): boolean {
+  return address.startsWith('127.') || isSameHost(address, '::1');
+}
+
+export class Allowance {
+  /** Whether the allowance of log space is used up. */
+  isSpent = false;
+  #usedBytes = 0;
+  #allowedBytes = Number.POSITIVE_INFINITY;
+  /** The addresses that have had their ration in the current period. */
+  readonly #hosts = new Set<string>();
+  #periodEndMs = 0;
+
+  /** `reserveBytes`: what is left of the disk's reserve; Infinity while it is not in use. */
+  onMeasured(reserveBytes: number): void {
+    this.#allowedBytes = reserveBytes * ALLOWANCE_PART;
+    if (reserveBytes === Number.POSITIVE_INFINITY) this.#usedBytes = 0;
+    this.isSpent = this.#usedBytes > this.#allowedBytes;
+  }
+
+  /** Counts the log entry of a request with this many bytes. */
+  onLogged(bytes: number): void {
+    this.#usedBytes += bytes + OBJECT_BYTES / 4;
+    this.isSpent = this.#usedBytes > this.#allowedBytes;
+  }
+
+  /** `levels.disk` is AMPLE for a request that is not logged. */
+  whyRefused(host: string, levels: Omit<Levels, 'clients'>, nowMs: number): string | null {
+    const isDiskShort = this.isSpent && levels.disk > Level.AMPLE;
+    if (!isDiskShort && levels.memory < Level.SPENT) return null;
+    const row = isLoopback(host) ? PRESSURE.deletion : PRESSURE.lock;
+    if (isDiskShort && isRefused(row, { disk: levels.disk })) {
+      return 'the disk of dataLogDir is too full for more sessions';
+    }
+    if (nowMs >= this.#periodEndMs) {
+      this.#hosts.clear();
+      this.#periodEndMs = nowMs + PATIENCE_MS;
+    }
+    const isFirst = !this.#hosts.has(host);
+    this.#hosts.add(host);
+    const what = isDiskShort ? 'the disk of dataLogDir' : 'memory';
+    return isFirst ? null : `${what} is full, so an address may open one session a second`;
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * Derives every cap from the memory limit (ADR 49). The limit has two parts:
+ *
+ * - The *capacity* holds the data.
+ * - The *kept* memory gives each other account a floor. The remainder is for the runtime.
+ *
+ * Clients may borrow the capacity that the data leaves unused. The four buffer accounts share what
+ * is unused after that.
+ */
+
+import {
+  BUFFER_BYTES_MAX,
+  BUFFER_PART,
+  CAPACITY_PART_MIN,
+  CLIENTS_PART,
+  KEPT_LARGE_BYTES,
+  KEPT_LARGE_PART,
+  KEPT_SMALL_BYTES,
+  KEPT_SMALL_PART,
+  OPERATION_PART,
+  RESERVE_PART,
+} from '../../ops/tuning.ts';
+
+export const BUFFER_ACCOUNTS = ['input', 'output', 'replication', 'snapshot'] as const;
+
+export interface MemoryLimit {
+  readonly limitBytes: number;
+  /** Where the limit comes from, for messages. */
+  readonly source: string;
+  /** Lowers the capacity, if the process is larger than the accounts explain. */
+  readonly ceilingBytes?: number;
+  /** The limit of the JavaScript heap, if there is one. */
+  readonly heapBytes?: number;
+}
+
+export interface Demands {
+  readonly dataBytes: number;
+  /** The longest child list, plus the closing of the largest session. */
+  readonly operationBytes: number;
+  /** Connections and watches. */
+  readonly clientBytes: number;
+  /** `jute.maxbuffer`. */
+  readonly messageBytes: number;
+}
+
+export interface Caps {
+  readonly capacityBytes: number;
+  /** The capacity that the data leaves; negative while the reserve is in use. */
+  readonly unusedBytes: number;
+  readonly reserveBytes: number;
+  readonly operationBytes: number;
+  readonly clientFloorBytes: number;
+  readonly clientBytes: number;
+  /** For each of `BUFFER_ACCOUNTS`. */
+  readonly bufferBytes: number;
+}
+
+export function capacityOf(limitBytes: number): number {
+  const keptBytes = Math.min(
+    KEPT_SMALL_BYTES + limitBytes * KEPT_SMALL_PART,
+    KEPT_LARGE_BYTES + limitBytes * KEPT_LARGE_PART,
+  );
+  return Math.floor(Math.max(limitBytes - keptBytes, limitBytes * CAPACITY_PART_MIN));
+}
+
+export function capsOf(limit: MemoryLimit, demands: Demands): Caps {
+  const { limitBytes, ceilingBytes = limitBytes } = limit;
+  const keptBytes = limitBytes - capacityOf(limitBytes);
+  const capacityBytes = Math.min(capacityOf(limitBytes), ceilingBytes);
+  const reserveBytes = keptBytes * RESERVE_PART;
+  const clientFloorBytes = keptBytes * CLIENTS_PART;
+  const operationFloorBytes = keptBytes * OPERATION_PART;
+  const operationBytes = Math.max(operationFloorBytes, demands.operationBytes);
+  const unusedBytes = capacityBytes - demands.dataBytes - (operationBytes - operationFloorBytes);
+  // Data cannot be evicted, so clients make up for any data beyond the reserve.
+  const lentBytes = Math.max(0, unusedBytes) + Math.min(0, unusedBytes + reserveBytes);
+  const freeBytes = Math.max(0, unusedBytes - Math.max(0, demands.clientBytes - clientFloorBytes));
+  const shareBytes = keptBytes * BUFFER_PART + freeBytes / BUFFER_ACCOUNTS.length;
+  return {
+    capacityBytes,
+    unusedBytes,
+    reserveBytes,
+    operationBytes,
+    clientFloorBytes,
+    clientBytes: Math.max(0, clientFloorBytes + lentBytes),
+    // One message must fit while the previous one is in progress.
+    bufferBytes: Math.max(2 * demands.messageBytes, Math.min(shareBytes, BUFFER_BYTES_MAX)),
+  };
+}

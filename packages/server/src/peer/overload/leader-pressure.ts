@@ -1,0 +1,135 @@
+/**
+ * Decides, on the leader, which classes of writes the ensemble refuses (ADR 49). Members that do
+ * not report their room, such as Apache servers, are assumed to have enough.
+ *
+ * - Memory: data cannot be evicted, so any voter that is out of memory stops its growth.
+ * - Disk: the leader and a quorum must have room. One full disk is enough if the others are
+ *   probably about to fill too. A leader whose disk alone stays full transfers leadership.
+ */
+
+import { Demand, OUT_OF_MEMORY } from '../../ops/demand.ts';
+import { GRACE_MS, REPEAT_MS } from '../../ops/tuning.ts';
+import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';
+import { hasQuorumOfAll, type QuorumVerifier } from '../../zab/quorum-verifier.ts';
+import type { Overload } from './overload.ts';
+import { Level } from './pressure.ts';
+
+/** Writes that only enlarge the log. A single member never blocks deletes or locks. */
+const UPDATES = Demand.BULKY | Demand.NEUTRAL;
+
+export interface Electorate {
+  readonly sid: number;
+  readonly verifiers: readonly QuorumVerifier[];
+  /** Returns why the transfer of leadership is impossible, or null. */
+  transferTo(sid: number): string | null;
+}
+
+export class LeaderPressure {
+  readonly #own: Overload;
+  readonly #electorate: Electorate;
+  /** The cost at which each follower's reported slack is used up. */
+  readonly #costsMax = new WeakMap<LearnerHandler, number>();
+  #version = -1;
+  #quorumFullMs = Number.NEGATIVE_INFINITY;
+  /** When to transfer leadership; null unless a follower could accept what this server refuses. */
+  #transferAtMs: number | null = null;
+  #objection: string | null = null;
+
+  constructor(own: Overload, electorate: Electorate) {
+    this.#own = own;
+    this.#electorate = electorate;
+  }
+
+  /** Once a turn. */
+  tick(handlers: ReadonlyMap<unknown, LearnerHandler>): void {
+    const own = this.#own;
+    for (const handler of handlers.values()) {
+      const { headroom } = handler;
+      if (!headroom.isNew) continue;
+      headroom.isNew = false;
+      this.#costsMax.set(handler, own.writes.appliedCost + headroom.slackBytes);
+      this.#version = -1;
+    }
+    if (this.#version === own.version) return;
+    this.#version = own.version;
+    const learners = [...handlers.values()].filter(({ state }) => state === 'broadcast');
+    const followers = learners.filter(({ isObserver }) => !isObserver);
+    this.#decide(followers);
+    for (const learner of learners) learner.tellRefusals(own.writes.refusals);
+    this.#makeWay(own.disk.level >= Level.FULL ? this.#successorOf(followers) : null);
+  }
+
+  #decide(followers: readonly LearnerHandler[]): void {
+    const { writes, ownRefusals, slackBytes, disk, ledger } = this.#own;
+    let refusals = ownRefusals;
+    let costMax = writes.appliedCost + slackBytes;
+    // Without a quorum nothing commits anyway, and a lack of space would be the wrong reason.
+    if (this.#isQuorum(followers)) {
+      for (const demand of Object.values(Demand)) {
+        const able = followers.filter(({ headroom }) => (headroom.refusals & demand) === 0);
+        if (!this.#isQuorum(able)) refusals |= demand;
+      }
+      costMax = Math.min(costMax, this.#quorumCostMax(followers));
+    }
+    const isQuorumFull = (refusals & Demand.GROWING) !== 0;
+    if (isQuorumFull) this.#quorumFullMs = ledger.nowMs;
+    // Disks of equal size differ in free space, depending on each member's snapshots and purges.
+    const areAllShort =
+      disk.retainCount > 0
+        ? ledger.nowMs < this.#quorumFullMs + REPEAT_MS
+        : disk.level > Level.AMPLE;
+    for (const { headroom } of followers) {
+      if (isQuorumFull || areAllShort) refusals |= headroom.refusals & UPDATES;
+      if ((headroom.refusals & OUT_OF_MEMORY) !== 0) refusals |= Demand.GROWING;
+    }
+    if ((refusals & UPDATES) !== 0) refusals |= Demand.GROWING;
+    const short = followers.filter(({ headroom }) => headroom.refusals !== 0).map(({ sid }) => sid);
+    if (ownRefusals !== 0) short.push(this.#electorate.sid);
+    const who = `memory or disk is full on server ${short.sort((a, b) => a - b).join(', ')}`;
+    writes.decide(refusals, costMax, who);
+  }
+
+  /** The voter with the most room, if the followers that have reported room form a quorum. */
+  #successorOf(followers: readonly LearnerHandler[]): number | null {
+    const { verifiers } = this.#electorate;
+    const sids = followers
+      .filter((follower) => this.#costsMax.has(follower) && follower.headroom.refusals === 0)
+      .sort((a, b) => b.headroom.slackBytes - a.headroom.slackBytes)
+      .map(({ sid }) => sid);
+    if (!hasQuorumOfAll(verifiers, (sid) => sids.includes(sid))) return null;
+    return sids.find((sid) => verifiers.every((verifier) => verifier.weightOf(sid) > 0)) ?? null;
+  }
+
+  /** First leaves time for a purge to free the disk. */
+  #makeWay(successorSid: number | null): void {
+    const { ledger, log } = this.#own;
+    this.#transferAtMs =
+      successorSid === null ? null : (this.#transferAtMs ?? ledger.nowMs + GRACE_MS);
+    if (successorSid === null || ledger.nowMs < (this.#transferAtMs ?? 0)) return;
+    this.#transferAtMs = null;
+    const objection = this.#electorate.transferTo(successorSid);
+    if (objection !== null && objection === this.#objection) return;
+    this.#objection = objection;
+    const outcome =
+      objection === null
+        ? 'Transferring leadership'
+        : `Cannot transfer leadership: ${objection}. Free some space, or stop this server`;
+    log('warn', `The leader's disk is full, but its followers have space. ${outcome}`);
+  }
+
+  /** The highest cost that a quorum can take. */
+  #quorumCostMax(followers: readonly LearnerHandler[]): number {
+    const costOf = (handler: LearnerHandler): number =>
+      this.#costsMax.get(handler) ?? Number.POSITIVE_INFINITY;
+    const reachable = [Number.POSITIVE_INFINITY, ...followers.map(costOf)].filter((cost) =>
+      this.#isQuorum(followers.filter((follower) => costOf(follower) >= cost)),
+    );
+    return Math.max(...reachable);
+  }
+
+  #isQuorum(followers: readonly LearnerHandler[]): boolean {
+    const { sid: ownSid, verifiers } = this.#electorate;
+    const has = (sid: number): boolean => sid === ownSid || followers.some((f) => f.sid === sid);
+    return hasQuorumOfAll(verifiers, has);
+  }
+}

@@ -1,0 +1,94 @@
+/**
+ * Janitor: the operator of a scarcity run. On a full server, it does what docs/limits.md promises
+ * to work, and repeats a request that fails in a way that the manual calls temporary.
+ */
+
+import { CreateMode, ErrorCode, errorName, OpCode, readStringVector } from '@zabra/protocol';
+import { expectThat } from '../checkers/violation.ts';
+import type { Stage } from '../timing/stage.ts';
+import * as m from './messages.ts';
+import { type Message, type OnReply, RawClient } from './raw-client.ts';
+
+export const RECOVERS = 'A full server recovers by deletion';
+const HOST = '127.0.0.1';
+/** Longer than a stalled client may hold room for a large reply, and than a series of snapshots. */
+const PATIENCE_MS = 90_000;
+const RETRY_MS = 300;
+const DELETES_PER_MULTI = 8;
+
+export class Janitor {
+  readonly #stage: Stage;
+  readonly #sid: number;
+  #client: RawClient | null = null;
+
+  constructor(stage: Stage, sid: number) {
+    this.#stage = stage;
+    this.#sid = sid;
+  }
+
+  prepare(largeBytes: number): void {
+    this.#insist('a parent', m.create(m.HEAP, 0), []);
+    this.#insist('a large znode', m.create(m.LARGE, largeBytes), []);
+  }
+
+  /** Opens a new session, reads a large znode and takes a lock. */
+  visit(): void {
+    this.#client?.hangUp();
+    this.#insist('a read', m.read(OpCode.getData, m.LARGE), []);
+    this.#insist('a lock', m.create('/lock-', 10, CreateMode.EPHEMERAL_SEQUENTIAL), []);
+  }
+
+  list(): string[] {
+    let names: readonly string[] = [];
+    const onReply: OnReply = (_code, body) => (names = readStringVector(body) ?? []);
+    const message = m.read(OpCode.getChildren, m.HEAP);
+    this.#insist('a list', message, [ErrorCode.OPERATIONTIMEOUT], onReply);
+    return names.map((name) => `${m.HEAP}/${name}`);
+  }
+
+  /** Ephemerals may vanish meanwhile, so a multi may fail. */
+  deleteAll(): void {
+    for (let [round, paths] = [0, this.list()]; paths.length > 0; paths = this.list()) {
+      expectThat(round++ < 10, RECOVERS, () => `${paths.length} znodes cannot be deleted`);
+      let leftCount = 0;
+      const client = this.#client as RawClient;
+      while (paths.length > 0) {
+        const parts = paths.splice(0, DELETES_PER_MULTI).map((path) => m.erase(path));
+        leftCount++;
+        client.ask(m.several(OpCode.multi, parts), () => leftCount--);
+      }
+      this.#stage.runUntil(() => leftCount === 0 || client.isClosed, PATIENCE_MS);
+    }
+  }
+
+  grow(bytes: number): void {
+    const message = m.create(`${m.HEAP}/again-`, bytes, CreateMode.PERSISTENT_SEQUENTIAL);
+    this.#insist('new data', message, [ErrorCode.SYSTEMERROR]);
+  }
+
+  #insist(what: string, message: Message, temporary: readonly number[], onReply?: OnReply): void {
+    const stage = this.#stage;
+    const untilMs = stage.nowMs + PATIENCE_MS;
+    for (let code: number = ErrorCode.CONNECTIONLOSS; code !== ErrorCode.OK; ) {
+      code = this.#try(message, onReply);
+      const mayRetry = code === ErrorCode.CONNECTIONLOSS || temporary.includes(code);
+      const isFine = code === ErrorCode.OK || (mayRetry && stage.nowMs < untilMs);
+      expectThat(isFine, RECOVERS, () => `${what} on server ${this.#sid}: ${errorName(code)}`);
+      if (code !== ErrorCode.OK) stage.run(RETRY_MS);
+    }
+  }
+
+  #try(message: Message, onReply?: OnReply): number {
+    const stage = this.#stage;
+    if (this.#client?.isClosed !== false) this.#client = new RawClient(stage, HOST, this.#sid);
+    const client = this.#client;
+    let result: number | null = null;
+    stage.runUntil(() => client.session !== null || client.isClosed, PATIENCE_MS);
+    client.ask(message, (code, body) => {
+      result = code;
+      if (code === ErrorCode.OK) onReply?.(code, body);
+    });
+    stage.runUntil(() => result !== null || client.isClosed, PATIENCE_MS);
+    return result ?? ErrorCode.CONNECTIONLOSS;
+  }
+}

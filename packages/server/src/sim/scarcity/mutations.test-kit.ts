@@ -1,0 +1,68 @@
+/** Deliberate bugs that the scarcity simulation must detect, at least one for each guarantee. */
+
+import type { Mutation } from '../mutations.test-kit.ts';
+
+const SEEDS = { seeds: 400, hasScarcity: true } as const;
+const MEMORY = /^A process stays within its memory limit/;
+const PAYS = /^A light client keeps its connection/;
+const RECOVERS = /^A full server recovers by deletion/;
+
+export const SCARCITY_MUTATIONS: readonly Mutation[] = [
+  {
+    rule: 'A full server refuses writes that add data',
+    file: 'peer/overload/write-gate.js',
+    find: 'return this.refusals !== 0 || this.#orderedCost > this.#costMax;',
+    replace: 'return false;',
+    property: /^A process stays within|^A server never runs out of disk/,
+    ...SEEDS,
+  },
+  {
+    rule: 'Clients that do not read their replies are evicted',
+    file: 'peer/overload/evictor.js',
+    find: 'if (ledger.outputBytes > caps.bufferBytes) {',
+    replace: 'if (false) {',
+    property: MEMORY,
+    ...SEEDS,
+  },
+  {
+    rule: 'Connections are refused when their account is full',
+    file: 'peer/clients/client-connections.js',
+    find: 'overload.connectionsAllowed(remoteHost)',
+    replace: 'Infinity',
+    property: MEMORY,
+    ...SEEDS,
+  },
+  {
+    rule: 'The evictor spares light clients',
+    file: 'peer/overload/evictor.js',
+    find: 'const bytesOf = (one) => ledger.surplusOf(one);',
+    replace: 'const bytesOf = () => 10_000;',
+    property: PAYS,
+    ...SEEDS,
+  },
+  {
+    rule: 'A server whose memory is full accepts deletes',
+    file: 'peer/overload/pressure.js',
+    find: 'deletion: { demand: Demand.DELETION,',
+    replace: 'deletion: { demand: Demand.DELETION, memory: Level.FULL,',
+    property: RECOVERS,
+    ...SEEDS,
+  },
+  {
+    rule: 'The writes in flight fit into the queues of healthy members',
+    file: 'peer/clients/admission.js',
+    find: 'return (queueBytes * 3) / 4 / this.#memberCount;',
+    replace: 'return Infinity;',
+    property: /^Overload causes no election/,
+    ...SEEDS,
+  },
+  {
+    rule: 'A write that is refused is not also submitted',
+    file: 'peer/clients/requests.js',
+    find: 'return this.#answer(this.#canned.refusal(connection, request));',
+    replace: `this.order.upgrade(request);
+      return this.#answer(this.#canned.refusal(connection, request));`,
+    property: /^A refused write changes nothing|takes no writes|^Write/,
+    ...SEEDS,
+  },
+];

@@ -1,0 +1,75 @@
+/**
+ * Gives each member of a scarcity run its limits, and checks that it keeps them. The sizes come
+ * from the connections, the tree and the files themselves, not from the server's ledger.
+ */
+
+import { CONNECTION_BYTES, TLS_BYTES } from '../../ops/tuning.ts';
+import type { ClientConnection } from '../../peer/clients/client-connection.ts';
+import type { Peer } from '../../peer/peer.ts';
+import { expectThat } from '../checkers/violation.ts';
+import type { SimServer } from '../sim-server.ts';
+import type { SimClock } from '../world/sim-clock.ts';
+import type { Scarcity } from './scarcity-plan.ts';
+
+const MEMORY = 'A process stays within its memory limit';
+const DISK = 'A server never runs out of disk space';
+/** As on a real server. */
+const REPORT_US = 1_000_000;
+/** What any member may have queued for another, which is negligible at a real limit. */
+const LINK_BYTES = 1 << 20;
+
+export class Resources {
+  readonly #clock: SimClock;
+  readonly #scarcity: Scarcity;
+
+  constructor(clock: SimClock, scarcity: Scarcity) {
+    this.#clock = clock;
+    this.#scarcity = scarcity;
+  }
+
+  onStarted(server: SimServer<Peer>): void {
+    const peer = server.machine as Peer;
+    const { memoryBytes: limitBytes, ceilingBytes } = this.#scarcity;
+    const own = ceilingBytes[server.sid - 1] as number;
+    peer.onMemoryLimit({ limitBytes, source: 'the plan', ceilingBytes: own });
+    const report = (): void => {
+      if (server.machine !== peer) return;
+      const { diskBytes: sizeBytes } = this.#scarcity;
+      const space = { freeBytes: sizeBytes - server.disk.usedBytes, sizeBytes };
+      peer.onDiskSpace({ log: space, snap: space, isShared: true });
+      this.#clock.after(REPORT_US, report);
+    };
+    report();
+  }
+
+  onStored({ sid, disk }: SimServer<Peer>): void {
+    const { diskBytes } = this.#scarcity;
+    const { usedBytes } = disk;
+    expectThat(usedBytes <= diskBytes, DISK, () => `server ${sid}: ${usedBytes} of ${diskBytes}`);
+  }
+
+  onTurnEnd(server: SimServer<Peer>): void {
+    const { database } = (server.machine as Peer).state;
+    const lists = new Set<Uint8Array>();
+    let bytes = database.dataBytes + database.watches.bytes + database.events.backlogBytes;
+    for (const output of server.openOutputs()) {
+      const outputBytes = output.bytes.position + output.unsentBytes;
+      if (output.lane === 'link') {
+        bytes += Math.max(0, outputBytes - LINK_BYTES);
+        continue;
+      }
+      const { isSecure, reader, queue, lastList } = output as ClientConnection;
+      const isShared = lastList !== null && lists.has(lastList) && lastList.length <= outputBytes;
+      bytes += (isSecure ? TLS_BYTES : CONNECTION_BYTES) + reader.bytesHeld;
+      bytes += outputBytes - (isShared ? lastList.length : 0);
+      for (const { frameBytes } of queue) bytes += frameBytes;
+      if (lastList !== null) lists.add(lastList);
+    }
+    const limitBytes = this.#scarcity.memoryBytes;
+    expectThat(
+      bytes <= limitBytes,
+      MEMORY,
+      () => `server ${server.sid}: ${bytes} of ${limitBytes}`,
+    );
+  }
+}

@@ -1,0 +1,70 @@
+/**
+ * Generates the plan of a scarcity run from its seed: small limits of memory and disk, and the
+ * clients that exhaust them. Networks and disks are healthy, so that overload is the only fault.
+ */
+
+import type { Prng } from '@zabra/protocol';
+import { NO_THROTTLE } from '../../peer/api/throttle-config.ts';
+import { drawTimingPlan } from '../timing/timing-plan.ts';
+import { MAJORITIES } from '../world/hierarchy.ts';
+import { HEALTHY_DISK, HEALTHY_NET, type Plan } from '../world/plan.ts';
+import { VICES, type ViceName } from './vices.ts';
+
+const KIB = 1024;
+const MIB = 1024 * KIB;
+const VICE_NAMES = Object.keys(VICES) as ViceName[];
+
+export interface Scarcity {
+  readonly memoryBytes: number;
+  /** By sid - 1. A lowered capacity, as in a fragmented process, makes a run shorter. */
+  readonly ceilingBytes: readonly number[];
+  /** The size of each member's disk. */
+  readonly diskBytes: number;
+  readonly messageBytes: number;
+  readonly vices: readonly ViceName[];
+  readonly floodMs: number;
+}
+
+export function drawScarcityPlan(prng: Prng): [Plan, Scarcity] {
+  const drawn = drawTimingPlan(prng);
+  const voterCount = prng.pick([1, 1, 3, 3, 3]);
+  const observerCount = voterCount > 1 && prng.chance(1, 8) ? 1 : 0;
+  const messageBytes = prng.pick([24, 24, 80]) * KIB;
+  // The reserve must exceed the allocator's steps of 256 KiB, as it does at any real limit.
+  const memoryBytes = 8 * MIB + prng.below(2 * MIB);
+  const baseBytes = prng.pick([MIB / 2, MIB / 2, MIB, memoryBytes]);
+  const isUneven = prng.chance(1, 3);
+  const ceilingBytes = Array.from({ length: voterCount + observerCount }, (_, index) =>
+    isUneven && index < voterCount ? baseBytes - prng.below(MIB / 8) : baseBytes,
+  );
+  const isDiskSmall = prng.chance(1, 3);
+  const throttle = prng.chance(1, 8) ? { ...NO_THROTTLE, requestsMax: 50 } : NO_THROTTLE;
+  const plan: Plan = {
+    ...drawn,
+    voterCount,
+    observerCount,
+    hierarchy: MAJORITIES,
+    tickTimeMs: 1000,
+    localSessions: 'none',
+    preAllocBytes: 4 * KIB,
+    commitLogCount: prng.pick([5, 500]),
+    autopurgeIntervalMs: prng.pick([0, 3_600_000]),
+    net: { ...HEALTHY_NET, splitOneIn: 0 },
+    disk: { ...HEALTHY_DISK, syncUsMax: prng.pick([2000, 20_000]) },
+    settings: {
+      juteMaxBufferBytes: messageBytes,
+      juteExtraBytes: messageBytes,
+      maxClientCnxns: 0,
+      throttle,
+    },
+  };
+  const scarcity = {
+    memoryBytes,
+    ceilingBytes,
+    diskBytes: isDiskSmall ? 40 * messageBytes + MIB + prng.below(MIB) : 1024 * MIB,
+    messageBytes,
+    vices: Array.from({ length: 1 + prng.below(4) }, () => prng.pick(VICE_NAMES)),
+    floodMs: prng.pick([1500, 3000, 3000, 12_000]),
+  };
+  return [plan, scarcity];
+}

@@ -1,0 +1,126 @@
+/**
+ * Runs the scarcity simulation for one seed, and checks the four guarantees of docs/limits.md.
+ * Clients flood, stall and hoard beside well-behaved ones. Then an operator restarts a member and
+ * deletes the data. The checkers of the general simulation also run.
+ */
+
+import { Prng } from '@zabra/protocol';
+import { expectThat, type Failure, failureOf } from '../checkers/violation.ts';
+import { Stage } from '../timing/stage.ts';
+import { Trace, type TraceListener } from '../trace.ts';
+import type { Plan } from '../world/plan.ts';
+import { SimClock } from '../world/sim-clock.ts';
+import { Janitor } from './janitor.ts';
+import { HEAP } from './messages.ts';
+import { Resources } from './resources.ts';
+import { drawScarcityPlan, type Scarcity } from './scarcity-plan.ts';
+import { VICES } from './vices.ts';
+
+const PAYS = 'A light client keeps its connection, whatever other clients do';
+const STABLE = 'Overload causes no election';
+const UNCHANGED = 'A refused write changes nothing';
+/** The part of a request that is not data. */
+const REQUEST_BYTES = 200;
+
+export interface ScarcityResult {
+  readonly seed: number;
+  readonly failure: Failure | null;
+  readonly hash: string;
+  readonly plan: Plan & Scarcity;
+  readonly counts: Readonly<Record<string, number>>;
+}
+
+class Siege {
+  readonly #stage: Stage;
+  readonly #scarcity: Scarcity;
+  readonly #refused = new Set<string>();
+  /** The members that have left to replace their log, and so have disconnected their clients. */
+  readonly #fetchers = new Set<number>();
+  #isTransferred = false;
+  #isOver = false;
+  #pathCount = 0;
+
+  constructor(stage: Stage, scarcity: Scarcity) {
+    this.#stage = stage;
+    this.#scarcity = scarcity;
+    const resources = new Resources(stage.clock, scarcity);
+    stage.ensemble.listener = {
+      onStarted: (server) => resources.onStarted(server),
+      onTurnEnd: (server) => resources.onTurnEnd(server),
+      onStored: (server) => resources.onStored(server),
+      onEvent: ({ sid }, { message }) => {
+        if (message.includes('almost filled the disk')) this.#fetchers.add(sid);
+        this.#isTransferred ||= message.endsWith('Transferring leadership');
+      },
+    };
+  }
+
+  run(): void {
+    const stage = this.#stage;
+    const { messageBytes, floodMs } = this.#scarcity;
+    stage.openForResidents();
+    const janitor = new Janitor(stage, stage.prng.pick(stage.sids));
+    janitor.prepare(messageBytes - REQUEST_BYTES);
+    const epoch = stage.status(stage.leaderSid)?.currentEpoch;
+    this.#unleash();
+    stage.run(floodMs);
+    this.#isOver = true;
+    janitor.visit();
+    const kept = janitor.list().filter((path) => this.#refused.has(path));
+    expectThat(kept.length === 0, UNCHANGED, () => `"${kept[0]}" exists`);
+    const epochs = stage.ensemble.statuses().map(({ currentEpoch }) => currentEpoch);
+    const isStable = this.#isTransferred || Math.max(...epochs) <= (epoch ?? 0);
+    expectThat(isStable, STABLE, () => stage.describe());
+    for (const { id, sid, disconnectCount } of stage.residents) {
+      expectThat(disconnectCount === 0 || this.#fetchers.has(sid), PAYS, `client ${id}`);
+    }
+    if (stage.prng.chance(1, 2)) this.#restart();
+    janitor.deleteAll();
+    // Without autopurge, only the operator frees a full disk.
+    const isLogKept = stage.plan.autopurgeIntervalMs === 0 && this.#isDiskSmall;
+    if (!isLogKept) janitor.grow(messageBytes / 4);
+  }
+
+  get #isDiskSmall(): boolean {
+    return this.#scarcity.diskBytes < this.#scarcity.memoryBytes;
+  }
+
+  #unleash(): void {
+    const { clock, net, prng, sids } = this.#stage;
+    const { vices, memoryBytes, messageBytes, floodMs } = this.#scarcity;
+    const favouriteSid = prng.pick(sids);
+    for (const name of vices) {
+      const sid = prng.chance(2, 3) ? favouriteSid : prng.pick(sids);
+      const den = {
+        ...{ clock, net, prng, sid, refused: this.#refused },
+        appetiteBytes: memoryBytes * prng.pick([0.2, 0.2, 0.2, 0.3, 0.3, 1.3]),
+        largeBytes: messageBytes - REQUEST_BYTES,
+        isOver: () => this.#isOver,
+        newPath: (length: number) => `${HEAP}/${this.#pathCount++}-`.padEnd(length, 'n'),
+      };
+      clock.after(prng.below(floodMs * 300), () => VICES[name](den));
+    }
+  }
+
+  #restart(): void {
+    const stage = this.#stage;
+    stage.server(stage.prng.pick(stage.sids)).kill();
+    stage.run(stage.prng.pick([50, 1500]));
+    stage.recover(0);
+  }
+}
+
+export function simulateScarcity(seed: number, listener: TraceListener | null): ScarcityResult {
+  const prng = new Prng(seed);
+  const [plan, scarcity] = drawScarcityPlan(prng.fork());
+  const clock = new SimClock();
+  const trace = new Trace(clock, listener);
+  const stage = new Stage(plan, prng, clock, trace);
+  const failure = failureOf(() => new Siege(stage, scarcity).run());
+  const { ensemble } = stage;
+  const counts = {
+    ...ensemble.totals(['zabra_refused_writes', 'zabra_refused_watches', 'zabra_evicted_clients']),
+    simulatedMs: stage.nowMs,
+  };
+  return { seed, failure, hash: trace.hash(), plan: { ...plan, ...scarcity }, counts };
+}

@@ -1,0 +1,31 @@
+/** Tests that random scarcity runs reach nearly all functions of overload control in the core. */
+
+import assert from 'node:assert/strict';
+import { Session } from 'node:inspector/promises';
+import { it } from 'node:test';
+import { OVERLOAD_CORE } from '../../local/tidy/overload-files.ts';
+
+const SEED_COUNT = 300;
+
+it('calls at least 95% of the functions', async (t) => {
+  const session = new Session();
+  session.connect();
+  await session.post('Profiler.enable');
+  await session.post('Profiler.startPreciseCoverage', { callCount: false, detailed: false });
+  const { simulateScarcity } = await import('#server/sim/scarcity/scarcity-run.js');
+  for (let seed = 1; seed <= SEED_COUNT; seed++) {
+    assert.equal(simulateScarcity(seed, null).failure, null, `seed ${seed}`);
+  }
+  const { result } = await session.post('Profiler.takePreciseCoverage');
+  const functions = result
+    .map(({ url, functions }) => ({
+      file: url.replace(/.*\/server\/dist\/|\.js$/g, ''),
+      functions,
+    }))
+    .filter(({ file }) => OVERLOAD_CORE.test(file))
+    .flatMap(({ file, functions }) => functions.map((one) => ({ file, ...one })));
+  const missed = functions.filter(({ ranges }) => ranges[0]?.count === 0);
+  const names = missed.map(({ file, functionName }) => `${file} ${functionName}`).join(', ');
+  t.diagnostic(`${missed.length} of ${functions.length} were not called: ${names}`);
+  assert.ok(functions.length > 200 && missed.length <= functions.length / 20, names);
+});
