@@ -1,14 +1,17 @@
-/** The conditions that a benchmark imposes equally on every system: slow syncs and TLS. */
+/** The conditions that a benchmark imposes equally on every system: slow syncs, TLS and distance. */
 
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { Authority, CN, writePem } from '#server/io/tls/certificates.test-kit.js';
 import { ROOT } from '../test/integration/process/server-process.ts';
+import type { Distance } from './distance.ts';
 
 export interface Conditions {
   readonly environment: Readonly<Record<string, string>>;
   /** For TLS between members and to clients; null without TLS. */
   readonly tls: Tls | null;
+  /** Null if the members connect directly. */
+  readonly distance: Distance | null;
 }
 
 interface Tls {
@@ -17,7 +20,7 @@ interface Tls {
   readonly configLines: readonly string[];
 }
 
-export const PLAIN: Conditions = { environment: {}, tls: null };
+export const PLAIN: Conditions = { environment: {}, tls: null, distance: null };
 
 /** Compiles `slow-sync.c` into `directory`, and returns the variables that preload it. */
 export function slowSyncs(directory: string, delayMs: number): Record<string, string> {

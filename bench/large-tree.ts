@@ -4,6 +4,9 @@
  *
  *   npm run bench:large-tree -- start [--znodes N (10000000)] [--rounds N (3)]
  *   npm run bench:large-tree -- disk [--znodes N (3000000)] [--rounds N (2)]
+ *   npm run bench:large-tree -- replay [--znodes N (1000000)] [--rounds N (5)]
+ *
+ * `replay` measures the time that a million such writes in the log add to a start, beside 0.3.0.
  *
  * For `disk`, a round lasts from the end of one snapshot to the end of the next. The server is then
  * killed and started again, which shows the time that the replay of its log adds.
@@ -16,7 +19,7 @@ import { adler32, JuteWriter, OpCode, ZXID_NONE } from '@zabra/protocol';
 import { snapshotName } from '#server/log/file-names.js';
 import { writeSeal, writeSnapshotHeader } from '#server/log/snapshot-format.js';
 import { TestEnsemble } from '../test/integration/process/ensemble.ts';
-import { ServerProcess } from '../test/integration/process/server-process.ts';
+import { type ServerKind, ServerProcess } from '../test/integration/process/server-process.ts';
 import { median, numberOf } from './figures.ts';
 import { usageOf } from './process-usage.ts';
 import { Side } from './side.ts';
@@ -25,16 +28,39 @@ const { values, positionals } = parseArgs({
   options: { znodes: { type: 'string' }, rounds: { type: 'string' } },
   allowPositionals: true,
 });
-const isDisk = positionals[0] === 'disk';
-if (!isDisk && positionals[0] !== 'start') throw new Error('Expected "start" or "disk"');
-const znodeCount = numberOf('--znodes', values.znodes ?? (isDisk ? '3e6' : '1e7'), 1);
-const roundCount = numberOf('--rounds', values.rounds ?? (isDisk ? '2' : '3'), 1);
+const MODES = {
+  start: { znodes: '1e7', rounds: '3', run: compareStarts, extra: [] },
+  disk: { znodes: '3e6', rounds: '2', run: countDiskBytes, extra: [] },
+  replay: { znodes: '1e6', rounds: '5', run: compareReplays, extra: ['snapCount=100000000'] },
+};
+const mode = Object.entries(MODES).find(([name]) => name === positionals[0])?.[1];
+if (mode === undefined) throw new Error('Expected "start", "disk" or "replay"');
+const znodeCount = numberOf('--znodes', values.znodes ?? mode.znodes, 1);
+const roundCount = numberOf('--rounds', values.rounds ?? mode.rounds, 1);
 
 const DATA = new Uint8Array(100).fill(0x78);
 const CHILD_COUNT = 1000;
+const REPLAYED_COUNT = 1_000_000;
 const START_MS = 600_000;
 const parentOf = (n: number): string => `/parent-${Math.floor(n / CHILD_COUNT)}`;
 const pathOf = (n: number): string => `${parentOf(n)}/child-${n % CHILD_COUNT}`;
+
+let written = 0;
+/** Updates znodes throughout the tree. */
+const WRITES = {
+  name: 'writes',
+  payloadBytes: DATA.length,
+  shape: {
+    opcode: OpCode.setData,
+    outstanding: 50,
+    writeBody(w: JuteWriter): void {
+      written = (written + 7919) % znodeCount;
+      w.string(pathOf(written));
+      w.bytes(DATA);
+      w.int(-1);
+    },
+  },
+};
 
 function writeSnapshot(directory: string): void {
   fs.mkdirSync(directory);
@@ -79,58 +105,70 @@ async function secondsToStart(server: ServerProcess): Promise<number> {
   return (performance.now() - startMs) / 1000;
 }
 
-async function compareStarts(ours: ServerProcess): Promise<void> {
-  const older = new ServerProcess('zabra-0.2.0', ours.configFile, ours.logFile, ours.clientPort);
+/** Returns the seconds that our server and the older release take to start, for each round. */
+async function timeStarts(ours: ServerProcess, kind: ServerKind): Promise<[number, number][]> {
+  const older = new ServerProcess(kind, ours.configFile, ours.logFile, ours.clientPort);
   // Starting the older release builds it.
   older.start();
   await older.end('SIGKILL');
-  const ratios: number[] = [];
-  while (ratios.length < roundCount) {
-    const seconds: number[] = [];
-    for (const server of [ours, older]) {
-      seconds.push(await secondsToStart(server).finally(() => server.end('SIGKILL')));
-    }
-    const [now = 0, before = 0] = seconds;
-    ratios.push(now / before);
-    console.log(`start: ${now.toFixed(1)} s; release 0.2.0: ${before.toFixed(1)} s`);
+  const time = (server: ServerProcess): Promise<number> =>
+    secondsToStart(server).finally(() => server.end('SIGKILL'));
+  const rounds: [number, number][] = [];
+  while (rounds.length < roundCount) {
+    const [now, before] = [await time(ours), await time(older)];
+    rounds.push([now, before]);
+    console.log(`start: ${now.toFixed(2)} s; ${kind}: ${before.toFixed(2)} s`);
   }
+  return rounds;
+}
+
+async function compareStarts(ours: ServerProcess): Promise<void> {
+  const ratios = (await timeStarts(ours, 'zabra-0.2.0')).map(([now, before]) => now / before);
   console.log(`median ratio: ${median(ratios).toFixed(2)} (target: at most 0.5)`);
 }
 
-async function countDiskBytes(ensemble: TestEnsemble, server: ServerProcess): Promise<void> {
+async function compareReplays(ours: ServerProcess, ensemble: TestEnsemble): Promise<void> {
+  const without = await timeStarts(ours, 'zabra-0.3.0');
+  await secondsToStart(ours);
+  const side = await Side.of(ensemble);
+  await side.connect(12);
+  let count = 0;
+  while (count < REPLAYED_COUNT) count += (await side.run(WRITES, 200)).count;
+  side.disconnect();
+  await ours.end('SIGKILL');
+  const withLog = await timeStarts(ours, 'zabra-0.3.0');
+  const [now = 0, before = 0] = ([0, 1] as const).map(
+    (at) => median(withLog.map((one) => one[at])) - median(without.map((one) => one[at])),
+  );
+  console.log(`${count} transactions add ${now.toFixed(2)} s; in 0.3.0, ${before.toFixed(2)} s`);
+  console.log(`ratio: ${(now / before).toFixed(2)} (target: at most 0.5)`);
+}
+
+async function countDiskBytes(server: ServerProcess, ensemble: TestEnsemble): Promise<void> {
   console.log(`start without a log: ${(await secondsToStart(server)).toFixed(1)} s`);
   const side = await Side.of(ensemble);
   await side.connect(12);
-  let next = 0;
-  const writeBody = (w: JuteWriter): void => {
-    next = (next + 7919) % znodeCount;
-    w.string(pathOf(next));
-    w.bytes(DATA);
-    w.int(-1);
-  };
-  const shape = { opcode: OpCode.setData, writeBody, outstanding: 50 };
-  const load = { name: 'writes', payloadBytes: DATA.length, shape };
   const snapshotCount = (): number => server.log().split('Wrote a snapshot').length;
   let writeCount = 0;
   // The first round is not counted: it has no snapshot at its start.
   for (let round = 0; round <= roundCount; round++) {
     const [snapshots, { writtenBytes }] = [snapshotCount(), usageOf([server.pid])];
     for (writeCount = 0; snapshotCount() === snapshots; ) {
-      writeCount += (await side.run(load, 500)).count;
+      writeCount += (await side.run(WRITES, 500)).count;
     }
     const each = Math.round((usageOf([server.pid]).writtenBytes - writtenBytes) / writeCount);
     if (round > 0) console.log(`${writeCount} writes, ${each} B each (target: at most 700)`);
   }
   let replayed = 0;
-  while (replayed < writeCount / 2) replayed += (await side.run(load, 500)).count;
+  while (replayed < writeCount / 2) replayed += (await side.run(WRITES, 500)).count;
   side.disconnect();
   await server.end('SIGKILL');
   const seconds = await secondsToStart(server);
   console.log(`start ${replayed} writes after a snapshot: ${seconds.toFixed(1)} s`);
 }
 
-await TestEnsemble.run({ kinds: ['zabra'] }, async (ensemble) => {
+await TestEnsemble.run({ kinds: ['zabra'], extra: mode.extra }, async (ensemble) => {
   const [server] = ensemble.servers as [ServerProcess];
   writeSnapshot(join(dirname(server.configFile), 'data/version-2'));
-  await (isDisk ? countDiskBytes(ensemble, server) : compareStarts(server));
+  await mode.run(server, ensemble);
 });

@@ -9,6 +9,8 @@
  *     --warm-up S (8)                   seconds of unmeasured load on each system
  *     --only PATTERN                    only matching workloads, such as "1 x 1.*servers: 3"
  *     --sync-ms MS                      adds a delay to each sync of every server; needs `cc`
+ *     --round-trip-ms MS                delays the links between members; needs `cc`. One writer
+ *                                       is then also measured on etcd, if that is installed
  *     --tls                             TLS between members and to clients
  *     --out FILE                        also writes the table, as Markdown
  *   npm run bench -- --guard            the quick workloads, shorter; fails if a ratio dropped
@@ -22,13 +24,15 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ROOT as CHECKOUT } from '../test/integration/process/server-process.ts';
 import { type Conditions, makeTls, slowSyncs } from './conditions.ts';
+import { Distance } from './distance.ts';
+import { EtcdSide, etcdVersion } from './etcd-side.ts';
 import { javaVersion, median, numberOf } from './figures.ts';
 import { type Ratios, verdictsOf } from './guard.ts';
 import { LimitProcesses } from './limit-process.ts';
 import { type BenchShape, FULL_SHAPES, QUICK_SHAPES } from './shapes.ts';
 import { Side, type Slice } from './side.ts';
 
-type SideName = 'zabra' | 'apache' | 'limit';
+type SideName = 'zabra' | 'apache' | 'limit' | 'etcd';
 
 /** Each system's results for one workload. `limit.ts` does not run read workloads. */
 interface Comparison {
@@ -46,6 +50,7 @@ const { values } = parseArgs({
     'warm-up': { type: 'string' },
     only: { type: 'string', default: '' },
     'sync-ms': { type: 'string', default: '0' },
+    'round-trip-ms': { type: 'string', default: '0' },
     tls: { type: 'boolean', default: false },
     out: { type: 'string' },
   },
@@ -56,18 +61,28 @@ const roundCount = numberOf('--rounds', values.rounds ?? '5', isGuard ? 5 : 1);
 const sliceSeconds = numberOf('--seconds', values.seconds ?? (isGuard ? '1.5' : '2'), 0.1);
 const warmUpSeconds = numberOf('--warm-up', values['warm-up'] ?? (isGuard ? '6' : '8'), 0);
 const syncMs = numberOf('--sync-ms', values['sync-ms'], 0);
+const roundTripMs = numberOf('--round-trip-ms', values['round-trip-ms'], 0);
 const directory = mkdtempSync(join(tmpdir(), 'zabra-bench-'));
 process.on('exit', () => rmSync(directory, { recursive: true }));
 const conditions: Conditions = {
   environment: syncMs > 0 ? slowSyncs(directory, syncMs) : {},
   tls: values.tls ? makeTls(directory) : null,
+  distance: roundTripMs > 0 ? new Distance(directory, roundTripMs) : null,
 };
-/** `limit.ts` has no TLS. The guard also omits it, as that ratio depends heavily on the disk. */
-const SIDES: readonly SideName[] =
-  isGuard || values.tls ? ['zabra', 'apache'] : ['zabra', 'apache', 'limit'];
+/** etcd makes its system calls directly, so a preloaded library cannot slow down its syncs. */
+const etcd = roundTripMs > 0 && syncMs === 0 && !values.tls ? etcdVersion() : null;
 const KEPT = join(CHECKOUT, 'bench/ratios.json');
 
-async function startSide(name: SideName, servers: number): Promise<Side> {
+function sidesOf({ payloadBytes, connections }: BenchShape): SideName[] {
+  const names: SideName[] = ['zabra', 'apache'];
+  // `limit.ts` has neither TLS nor distance. The guard omits it, as that ratio depends on the disk.
+  if (payloadBytes > 0 && !isGuard && !values.tls && roundTripMs === 0) names.push('limit');
+  if (payloadBytes > 0 && connections === 1 && etcd !== null) names.push('etcd');
+  return names;
+}
+
+async function startSide(name: SideName, servers: number): Promise<Side | EtcdSide> {
+  if (name === 'etcd') return await EtcdSide.start(conditions.distance as Distance);
   if (name === 'limit') return Side.of(await LimitProcesses.start(servers, conditions.environment));
   return await Side.start(name === 'zabra' ? name : 'apache-3.9.5', servers, conditions);
 }
@@ -75,11 +90,14 @@ async function startSide(name: SideName, servers: number): Promise<Side> {
 /** Measures `count` more slices of each system, alternating between the systems. */
 async function measure(
   { shape, slices }: Comparison,
-  sides: ReadonlyMap<SideName, Side>,
+  sides: ReadonlyMap<SideName, Side | EtcdSide>,
   count: number,
 ): Promise<void> {
   process.stderr.write(`${shape.name}, servers: ${shape.servers}\n`);
-  const pairs = [...slices].map(([name, taken]) => ({ taken, side: sides.get(name) as Side }));
+  const pairs = [...slices].map(([name, taken]) => ({
+    taken,
+    side: sides.get(name) as Side | EtcdSide,
+  }));
   for (const { side } of pairs) await side.connect(shape.connections);
   for (let round = -Math.ceil(warmUpSeconds / sliceSeconds); round < count; round++) {
     for (const { side, taken } of pairs) {
@@ -93,12 +111,13 @@ async function measure(
 /** Measures the comparisons on newly started servers. */
 async function measureAll(comparisons: readonly Comparison[], count: number): Promise<void> {
   for (const servers of new Set(comparisons.map(({ shape }) => shape.servers))) {
-    const sides = new Map<SideName, Side>();
+    const sides = new Map<SideName, Side | EtcdSide>();
+    const due = comparisons.filter(({ shape }) => shape.servers === servers);
     try {
-      for (const name of SIDES) sides.set(name, await startSide(name, servers));
-      for (const comparison of comparisons) {
-        if (comparison.shape.servers === servers) await measure(comparison, sides, count);
+      for (const name of new Set(due.flatMap(({ slices }) => [...slices.keys()]))) {
+        sides.set(name, await startSide(name, servers));
       }
+      for (const comparison of due) await measure(comparison, sides, count);
     } finally {
       for (const side of sides.values()) await side.ensemble.end();
     }
@@ -137,7 +156,7 @@ function tableOf(comparisons: readonly Comparison[]): string {
         name,
         middle('perSecond').toFixed(0),
         isOurs ? '' : median(ratiosTo(name, comparison)).toFixed(2),
-        isOurs ? '' : String(shape.wanted[name] ?? ''),
+        isOurs ? '' : String(name === 'etcd' ? '' : (shape.wanted[name] ?? '')),
         middle('p50Ms').toFixed(2),
         middle('p99Ms').toFixed(2),
         middle('processorUs').toFixed(1),
@@ -182,10 +201,10 @@ async function main(): Promise<void> {
     ({ name, servers }) => new RegExp(values.only).test(`${name}, servers: ${servers}`),
   );
   if (shapes.length === 0) throw new Error(`No workload matches --only "${values.only}"`);
-  const comparisons = shapes.map((shape) => {
-    const names = SIDES.filter((name) => name !== 'limit' || shape.payloadBytes > 0);
-    return { shape, slices: new Map(names.map((name) => [name, [] as Slice[]])) };
-  });
+  const comparisons = shapes.map((shape) => ({
+    shape,
+    slices: new Map(sidesOf(shape).map((name) => [name, [] as Slice[]])),
+  }));
   // Results vary more between server starts than between slices, so the guard restarts each round.
   const [starts, count] = isGuard ? [roundCount, 1] : [1, roundCount];
   for (let start = 0; start < starts; start++) await measureAll(comparisons, count);
@@ -193,7 +212,8 @@ async function main(): Promise<void> {
   const about =
     `Apache ZooKeeper 3.9.5 on ${machine} shared by servers and load generator, fsync on, ` +
     `medians of ${roundCount} alternating slices of ${sliceSeconds} s after ${warmUpSeconds} s ` +
-    `of warm-up each. Delay of each sync: ${syncMs} ms. TLS: ${values.tls ? 'on' : 'off'}.\n`;
+    `of warm-up each. Delay of each sync: ${syncMs} ms. TLS: ${values.tls ? 'on' : 'off'}. ` +
+    `Added round trip between members: ${roundTripMs} ms. etcd: ${etcd ?? 'not measured'}.\n`;
   const text = `${about}\n${tableOf(comparisons)}`;
   process.stdout.write(text);
   if (values.out !== undefined) writeFileSync(values.out, text);

@@ -46,7 +46,7 @@ export class Side<Ensemble extends Servers = Servers> {
   static async start(
     kind: ServerKind,
     servers: number,
-    { environment, tls } = PLAIN,
+    { environment, tls, distance } = PLAIN,
   ): Promise<Side<TestEnsemble>> {
     const ensemble = await TestEnsemble.create({
       kinds: Array.from({ length: servers }, () => kind),
@@ -58,7 +58,14 @@ export class Side<Ensemble extends Servers = Servers> {
       const lines = `secureClientPortAddress=127.0.0.1\nsecureClientPort=${port}\n`;
       appendFileSync(ensemble.servers[index]?.configFile as string, lines);
     }
+    await distance?.separate(ensemble.servers);
     await ensemble.start();
+    if (servers > 1) {
+      // The leader comes last, so that a single connection goes to a follower.
+      const at = ensemble.servers.indexOf(await ensemble.leader());
+      ensemble.servers.push(...ensemble.servers.splice(at, 1));
+      securePorts.push(...securePorts.splice(at, 1));
+    }
     const side = await Side.of(ensemble);
     if (tls !== null) side.#secure = { ports: securePorts, ca: tls.ca };
     return side;

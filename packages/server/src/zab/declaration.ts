@@ -25,6 +25,7 @@
  * 9. Restoring a snapshot on a running ensemble (`restore-offers.ts`).
  * 10. Leases (`heartbeat.ts`) and pre-votes (`election/pre-vote.ts`). They replace the failure
  *     detection of versions 2 to 9, which falls back to syncLimit when one end does not offer it.
+ * 11. Commit on the follower (`leader/early-commit.ts`).
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';
@@ -33,7 +34,7 @@ import type { JuteReader, JuteWriter } from '@zabra/protocol';
 const MAGIC = 0x5a414252;
 
 /** Incremented for each protocol extension between Zabra members. */
-export const ZABRA_VERSION = 10;
+export const ZABRA_VERSION = 11;
 
 /** The version that introduced each feature. */
 export const Since = {
@@ -49,6 +50,7 @@ export const Since = {
   RANGES: 8,
   RESTORE: 9,
   LEASES: 10,
+  EARLY_COMMIT: 11,
 } as const;
 
 const DECLARATION_BYTES = 8;

@@ -20,8 +20,10 @@
  *   learner replies with its own digest. This happens before NEWLEADER and after a mismatch.
  * - DIVERGED: the leader tells a learner that the learner's data is wrong.
  *
- * To commit in batches:
+ * To commit sooner and with fewer packets:
  * - COMMIT_RANGE: the leader commits all proposals up to the packet's zxid.
+ * - LEADER_SYNCED: the leader has synced all proposals up to the packet's zxid, and forms a quorum
+ *   with this follower. The follower commits those that it has synced too (ADR 50).
  *
  * To restore a snapshot on a running ensemble (ADR 43):
  * - RESTORE_OFFER [see `restore-offers.ts`]: a follower has received a snapshot from the operator.
@@ -47,6 +49,7 @@ export const OwnPacket = {
   RESTORE_OFFER: 0x5a0c,
   RESTORE_TALLY: 0x5a0d,
   RESTORE_BEGIN: 0x5a0e,
+  LEADER_SYNCED: 0x5a0f,
 } as const;
 
 export type OwnPacket = (typeof OwnPacket)[keyof typeof OwnPacket];

@@ -240,6 +240,8 @@ export class ClientConnection implements Output, Watcher, FrameSink, Holder {
   }
 
   onWatchEvent(type: number, path: string, zxid: number): void {
+    // A withheld connection may outlive its role, and would then miss the events in between.
+    if (this.closeAfterFlush) return;
     const w = this.bytes;
     const frame = w.reserve(REPLY_HEAD_BYTES);
     w.patchInt(frame + 4, Xid.NOTIFICATION);

@@ -214,6 +214,12 @@ export class QuorumWire {
       case PacketType.COMMITANDACTIVATE:
         this.#onCommit(c, zxid, where);
         break;
+      case OwnPacket.LEADER_SYNCED: {
+        const isSynced = this.#durability.history(c.leaderSid).has(zxid);
+        expectThat(isSynced, SPEAK, () => `${where()}, but it is not on its disk`);
+        this.#expectUpToDate(c, where);
+        break;
+      }
       case PacketType.INFORMANDACTIVATE:
         this.#onProposal(c, packet, start + SID_BYTES, where);
         this.#onCommit(c, zxid, where);

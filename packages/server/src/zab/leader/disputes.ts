@@ -33,15 +33,23 @@ const MATCHED = 2;
 
 type Verdict = 'follower' | 'leader' | 'open';
 
+interface DisputesOwner {
+  readonly handlers: ReadonlyMap<number, LearnerHandler>;
+  /** Calls back when the leader has applied everything that the learner has. */
+  onSync(learner: LearnerHandler, answer: () => void): void;
+}
+
 export class Disputes {
   readonly #host: LeaderHost;
+  readonly #owner: DisputesOwner;
   readonly #handlers: ReadonlyMap<number, LearnerHandler>;
   /** Learners that are waiting for a decision. */
   readonly #open = new Set<LearnerHandler>();
 
-  constructor(host: LeaderHost, handlers: ReadonlyMap<number, LearnerHandler>) {
+  constructor(host: LeaderHost, owner: DisputesOwner) {
     this.#host = host;
-    this.#handlers = handlers;
+    this.#owner = owner;
+    this.#handlers = owner.handlers;
   }
 
   onTestimony(handler: LearnerHandler, packet: Packet): void {
@@ -109,8 +117,11 @@ export class Disputes {
     if (testimony.zxid >= zxid || testimony.opinion === Opinion.DIFFERS) return testimony;
     if (handler.state === 'broadcast') {
       handler.testimony = null;
-      const { lastProcessedZxid, witness } = this.#host;
-      handler.send(OwnPacket.DIGEST, lastProcessedZxid, encodeTestimony(witness));
+      // A follower that is ahead of our commits could not compare.
+      this.#owner.onSync(handler, () => {
+        const { lastProcessedZxid, witness } = this.#host;
+        handler.send(OwnPacket.DIGEST, lastProcessedZxid, encodeTestimony(witness));
+      });
     }
     return null;
   }

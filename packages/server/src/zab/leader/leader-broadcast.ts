@@ -17,6 +17,7 @@ import { encodeTestimony, hasDigest } from '../testimony.ts';
 import type { LeaderHost } from '../zab-host.ts';
 import { Confirmations } from './confirmations.ts';
 import { designateLeader } from './designated-leader.ts';
+import { EarlyCommit } from './early-commit.ts';
 import { LearnerHandler } from './learner-handler.ts';
 import { inform, LearnerSync, type LearnerSyncOwner } from './learner-sync.ts';
 import { Proposals } from './proposals.ts';
@@ -38,6 +39,7 @@ export class LeaderBroadcast {
   readonly #sync: LearnerSync;
   readonly #proposals: Proposals;
   readonly #confirmations: Confirmations;
+  readonly #early: EarlyCommit;
   readonly #epoch: number;
   readonly #epochStart: number;
   /** The zxid of the uncommitted reconfiguration. There is at most one (I19). */
@@ -50,6 +52,7 @@ export class LeaderBroadcast {
     this.#owner = owner;
     this.#sync = new LearnerSync(host, owner);
     this.#confirmations = new Confirmations(host);
+    this.#early = new EarlyCommit(host);
     this.#epoch = epoch;
     this.#epochStart = makeZxid(epoch, 0);
     this.#proposals = new Proposals(this.#epochStart);
@@ -84,7 +87,12 @@ export class LeaderBroadcast {
     const processed = isEstablished
       ? Math.max(lastProcessedZxid, this.#epochStart)
       : lastProcessedZxid;
-    const { lastProposed } = this.#proposals;
+    const { lastProposed, lastCommitted } = this.#proposals;
+    // A follower asks for a snapshot by claiming to have no history.
+    if (handler.lastZxid <= 0 && this.#early.reportedTo(handler.sid) > lastCommitted) {
+      this.#owner.drop(handler, 'it may have committed proposals that a snapshot would remove');
+      return false;
+    }
     const kind = this.#sync.begin(handler, committedLog, processed, lastProposed);
     if (kind === null || kind === 'search') return false;
     const { witness } = this.#host;
@@ -194,6 +202,13 @@ export class LeaderBroadcast {
     this.#commitReady();
   }
 
+  /** Call once per turn, after the ACKs have been counted. See `EarlyCommit`. */
+  reportSynced(): void {
+    const zxid = Math.min(this.#proposals.ackedBy(this.#host.sid), this.#reconfigZxid - 1);
+    if (zxid <= this.#proposals.lastCommitted || this.#isRetired) return;
+    for (const handler of this.#owner.handlers.values()) this.#early.report(handler, zxid);
+  }
+
   /** The start of the leader's own lease; see `Confirmations`. */
   get confirmedMs(): number {
     return this.#confirmations.confirmedMs;
@@ -201,12 +216,14 @@ export class LeaderBroadcast {
 
   /**
    * Calls `answer` once this server has applied every write that any leader has acknowledged so far
-   * (B9; etcd's ReadIndex). The learner that forwarded the sync was following when it did so.
+   * (B9; etcd's ReadIndex). The learner that forwarded the sync was following when it did so. It
+   * commits nothing that is proposed later before it has the answer.
    */
   sync(answer: () => void, viaSid: number = this.#host.sid): void {
     const isEnough = this.#confirmations.isConfirmed(Number.POSITIVE_INFINITY, viaSid);
     const stamp = isEnough ? 0 : this.#owner.wantRound();
-    this.#proposals.sync(answer, () => isEnough || this.#confirmations.isConfirmed(stamp, viaSid));
+    const isConfirmed = (): boolean => isEnough || this.#confirmations.isConfirmed(stamp, viaSid);
+    this.#proposals.sync(this.#early.suspendUntil(answer, viaSid), isConfirmed);
   }
 
   /** A learner has answered the PING with that stamp. */

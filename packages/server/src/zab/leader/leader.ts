@@ -63,7 +63,7 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
     this.#discovery = new LeaderDiscovery(host);
     this.#clock = new LeaderTimers(host, this, this.#discovery);
     this.#requests = new LearnerRequests(host, this, this.#clock.handOver);
-    this.#disputes = new Disputes(host, this.handlers);
+    this.#disputes = new Disputes(host, this);
     this.#hello = new LearnerHello(host, this.#discovery);
   }
 
@@ -201,6 +201,7 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
       else if (handler.isSearching) this.#synchronise(handler);
       else this.#connections.stream(handler);
     }
+    this.#broadcast?.reportSynced();
     const fault = this.#disputes.tick();
     if (fault !== null) this.#host.onDiverged(fault);
     const end = fault ?? this.#clock.tick();

@@ -78,6 +78,8 @@ export class LearnerHandler implements LearnerOwner {
   earlyAckZxid = -1;
   /** Highest proposal queued for it. */
   lastSentZxid = -1;
+  /** The zxid of the last LEADER_SYNCED. */
+  reportedZxid = -1;
   /** When bytes last arrived from it. */
   heardMs: number;
   /** When the first PING since then was sent; -1 if none was. */
@@ -189,8 +191,9 @@ export class LearnerHandler implements LearnerOwner {
     else waiting.addRange(type, zxid, buffer, start, end);
   }
 
-  /** Called for each commit, in order. */
+  /** Called for each commit, in order. Sends nothing if the follower commits it on its own. */
   sendCommit(zxid: number): void {
+    if (zxid <= this.reportedZxid && zxid <= this.ackedZxid) return;
     if (this.has(Since.RANGES) && this.#waitingRoom() === null) {
       this.traffic.sent++;
       this.link.mergeCommit(zxid);

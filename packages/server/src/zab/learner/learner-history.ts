@@ -41,6 +41,8 @@ export class LearnerHistory {
    */
   #ackFrom = -1;
   #ackTo = -1;
+  /** The zxid of the last LEADER_SYNCED. */
+  #leaderSynced = -1;
 
   /** The history starts with everything on the local disk. */
   constructor(host: LearnerHost) {
@@ -104,6 +106,19 @@ export class LearnerHistory {
     return null;
   }
 
+  /** Handles LEADER_SYNCED, which must end at a proposal that was received. */
+  onLeaderSynced(zxid: number): Outcome {
+    if (zxid > this.#lastSeen) return gap('LEADER_SYNCED without PROPOSAL', this.#lastSeen, zxid);
+    this.#leaderSynced = zxid;
+    this.#commitEarly();
+    return null;
+  }
+
+  /** What both the leader and this follower have synced is on the disks of a quorum. */
+  #commitEarly(): void {
+    this.commitUpTo(Math.min(this.#leaderSynced, this.#ackFrom - 1));
+  }
+
   /** Handles INFORM, which carries a committed proposal. */
   inform(proposal: Proposal): Outcome {
     const { zxid } = proposal;
@@ -140,6 +155,7 @@ export class LearnerHistory {
       ack(this.#ackFrom);
       this.#ackFrom += 1;
     }
+    this.#commitEarly();
   }
 
   #log(proposal: Proposal): void {

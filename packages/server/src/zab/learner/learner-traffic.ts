@@ -64,6 +64,7 @@ export class LearnerTraffic {
   onPacket(packet: Packet): Outcome {
     const { type } = packet;
     if (type === OwnPacket.COMMIT_RANGE) return this.history.commitUpTo(packet.zxid);
+    if (type === OwnPacket.LEADER_SYNCED) return this.history.onLeaderSynced(packet.zxid);
     if (isOwnPacket(type)) return this.handOver.onPacket(packet);
     switch (type) {
       case PacketType.PING:

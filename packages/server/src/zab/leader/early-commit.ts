@@ -1,0 +1,52 @@
+/**
+ * Lets a follower commit a proposal one round trip before the leader can (ADR 50). If the leader
+ * and that follower form a quorum, the leader reports how far its own log is synced. The follower
+ * then commits whatever it has synced as well.
+ *
+ * Other followers' ACKs are not reported. A follower loses its uncommitted proposals when it is
+ * sent a snapshot, and the leader could not take such a report back.
+ */
+
+import { Since } from '../declaration.ts';
+import { OwnPacket } from '../own-packets.ts';
+import { hasQuorumOfAll } from '../quorum-verifier.ts';
+import type { LeaderHost } from '../zab-host.ts';
+import type { LearnerHandler } from './learner-handler.ts';
+
+export class EarlyCommit {
+  readonly #host: Pick<LeaderHost, 'sid' | 'verifiers'>;
+  /** By sid, the highest zxid that was reported, on any connection. */
+  readonly #reported = new Map<number, number>();
+  /** By sid, the number of answers that must arrive before any later commit. */
+  readonly #owed = new Map<number, number>();
+
+  constructor(host: Pick<LeaderHost, 'sid' | 'verifiers'>) {
+    this.#host = host;
+  }
+
+  /** The last proposal that this follower may have committed on its own; -1 if there is none. */
+  reportedTo(sid: number): number {
+    return this.#reported.get(sid) ?? -1;
+  }
+
+  /** Suspends the reports to this follower until the returned function is called. */
+  suspendUntil(answer: () => void, sid: number): () => void {
+    this.#owed.set(sid, (this.#owed.get(sid) ?? 0) + 1);
+    return () => {
+      this.#owed.set(sid, (this.#owed.get(sid) ?? 1) - 1);
+      answer();
+    };
+  }
+
+  /** The leader's log is synced up to `zxid`, which precedes any uncommitted reconfiguration. */
+  report(handler: LearnerHandler, zxid: number): void {
+    const { sid, state, isObserver, reportedZxid } = handler;
+    if (isObserver || state !== 'broadcast' || zxid <= reportedZxid) return;
+    if (!handler.has(Since.EARLY_COMMIT) || (this.#owed.get(sid) ?? 0) > 0) return;
+    const isEither = (voter: number): boolean => voter === sid || voter === this.#host.sid;
+    if (!hasQuorumOfAll(this.#host.verifiers, isEither)) return;
+    handler.reportedZxid = zxid;
+    this.#reported.set(sid, zxid);
+    handler.send(OwnPacket.LEADER_SYNCED, zxid);
+  }
+}
