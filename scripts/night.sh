@@ -11,6 +11,7 @@ NIGHT_PARTS='simulation 5,000 simulation seeds
 damage 5,000 simulation seeds with disk damage
 timing 5,000 simulation seeds that check the guarantees about time
 scarcity 5,000 simulation seeds with small limits of memory and disk
+model the model of Zab with commit on the follower, checked by Spin (root)
 network real servers in network namespaces: blips, partitions, slow links, DNS (peers, root)
 chaos three and five real servers under faults and disk damage, 20 minutes (peers)
 limits servers in control groups of 512 MiB and on small disks, filled up (peers, root)
@@ -51,6 +52,11 @@ night_timing() {
 night_scarcity() {
   part "scarcity from seed $seed" bash scripts/simulation.sh "$seed" 5000 --scarcity
   part 'coverage of scarcity' "${tests[@]}" test/slow/scarcity
+}
+
+night_model() {
+  command -v spin >/dev/null || part 'install Spin' apt-get install -y -q spin gcc
+  part 'model' "${tests[@]}" test/system/model
 }
 
 night_network() {

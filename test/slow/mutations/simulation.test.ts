@@ -45,16 +45,16 @@ function simulationOf({ hasTiming, hasScarcity, hasDamage }: Mutation): [string,
 
 /** Runs seeds in a process of its own until one fails; null when none does. */
 function hunt(root: string, mutation: Mutation): Found | null {
-  const { seeds, firstSeed = 1, hasCrashes } = mutation;
+  const { seeds, firstSeed = 1, plan } = mutation;
   const plans = pathToFileURL(path.join(root, 'dist/sim/quiet-plan.test-kit.js')).href;
   const [file, name] = simulationOf(mutation);
   const simulation = pathToFileURL(path.join(root, 'dist/sim', file)).href;
   const script = `
     import { ${name} as simulate } from ${JSON.stringify(simulation)};
-    import { crashingPlan } from ${JSON.stringify(plans)};
+    import * as plans from ${JSON.stringify(plans)};
     let found = null;
     for (let seed = ${firstSeed}; seed < ${firstSeed + seeds} && found === null; seed++) {
-      const { failure } = simulate(seed, null${hasCrashes === true ? ', crashingPlan(seed)' : ''});
+      const { failure } = simulate(seed, null${plan ? `, plans.${plan}(seed)` : ''});
       if (failure !== null) found = { seed, property: failure.property };
     }
     process.stdout.write(JSON.stringify(found));

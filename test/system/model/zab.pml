@@ -83,8 +83,23 @@ inline commit(upTo) {
   skip
 }
 
-inline promise(epoch) {
+/* Ends the server's role, and clears what nobody will read again, to keep the states few. */
+inline leave() {
+  n = role[s];
   role[s] = 0;
+  for (i : 0 .. N - 1) {
+    if
+    :: n > 0 && !LEADS(n) ->
+       acked[OF(n, i)] = 0;
+       reported[OF(n, i)] = (role[i] == n -> reported[OF(n, i)] : 0)
+    :: else
+    fi
+  }
+  skip
+}
+
+inline promise(epoch) {
+  leave();
   synced[s] = logged[s];
   accepted[s] = epoch
 }
@@ -139,7 +154,8 @@ end:
        propose(2 * e + 1); reconfigAt[e] = proposed[e] }
   :: d_step { role[s] == e && logged[s] < proposed[e] ->
        entry[AT(s, logged[s])] = history[AT(e, logged[s])]; logged[s]++ }
-  :: d_step { role[s] == e && synced[s] < logged[s] -> synced[s]++; acked[OF(e, s)] = synced[s] }
+  :: d_step { role[s] == e && synced[s] < logged[s] ->
+       synced[s]++; acked[OF(e, s)] = (LEADS(e) -> synced[s] : 0) }
   /* The leader commits. A leader that a reconfiguration removes then steps down. */
   :: d_step { phase[e] == broadcast && leader[e] == s && LEADS(e) && QUORUM(e, HOLDERS(e)) ->
        committed[e]++; commit(committed[e]);
@@ -164,7 +180,7 @@ end:
   do
   /* A crash loses what was not synced. A lost connection is a crash after a sync. */
   :: d_step { role[s] != 0 ->
-       role[s] = 0;
+       leave();
        logged[s] = synced[s];
        for (i : 0 .. ENTRIES - 1) { entry[AT(s, i)] = (i < synced[s] -> entry[AT(s, i)] : 0) }
        skip }

@@ -6,17 +6,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Drill } from './drill.test-kit.ts';
-import { QUIET_PLAN } from './quiet-plan.test-kit.ts';
+import { losingPlan } from './quiet-plan.test-kit.ts';
 import { simulate } from './simulation.ts';
 import type { Plan } from './world/plan.ts';
 
-const PLAN: Plan = {
-  ...QUIET_PLAN,
-  emptyNeedsAllVoters: true,
-  faultsUs: 10_000_000,
-  faultEveryUs: 300_000,
-  faults: { ...QUIET_PLAN.faults, kill: 3, powerCut: 3, isolate: 4, pause: 2, loseVolume: 4 },
-};
 /** The minimum number of volumes lost across all runs. */
 const LOSSES_MIN = 12;
 
@@ -26,7 +19,7 @@ it('an ensemble that loses its volumes one at a time loses no data, in 12 seeds'
     if (what.startsWith('loses its volume')) losses++;
   };
   for (let seed = 1; seed <= 12; seed++) {
-    assert.equal(simulate(seed, { onLine }, PLAN).failure, null, `seed ${seed}`);
+    assert.equal(simulate(seed, { onLine }, losingPlan()).failure, null, `seed ${seed}`);
   }
   assert.ok(losses >= LOSSES_MIN, `${losses} volumes were lost`);
 });

@@ -21,8 +21,8 @@ export interface Mutation {
   readonly firstSeed?: number;
   /** The seeds run with disk damage. */
   readonly hasDamage?: true;
-  /** The seeds run with `crashingPlan`. */
-  readonly hasCrashes?: true;
+  /** The seeds run with this plan of `quiet-plan.test-kit`. */
+  readonly plan?: 'crashingPlan' | 'losingPlan';
   /** The seeds are those of the timing simulation. */
   readonly hasTiming?: true;
   /** The seeds are those of the scarcity simulation. */
@@ -199,7 +199,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'false',
     property: /^A request takes effect at most once|^Write results match the log/,
     seeds: SEEDS_QUICK,
-    hasCrashes: true,
+    plan: 'crashingPlan',
   },
   {
     rule: 'A member does not answer client pings during an election',
@@ -212,7 +212,7 @@ export const MUTATIONS: readonly Mutation[] = [
     }`,
     property: /^A server without a leader answers no pings/,
     seeds: SEEDS_QUICK,
-    hasCrashes: true,
+    plan: 'crashingPlan',
   },
   {
     rule: 'Replies wait until the new leader has committed their transactions',
@@ -221,7 +221,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'false',
     property: /./,
     seeds: SEEDS_QUICK,
-    hasCrashes: true,
+    plan: 'crashingPlan',
   },
   {
     rule: 'A history is continuous across epochs',
@@ -279,6 +279,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'if (true || ',
     property: /^Each epoch has one leader|^An established leader|quorum/,
     seeds: SEEDS_NIGHT,
+    plan: 'losingPlan',
   },
   {
     rule: 'Votes are ordered by epoch first',
