@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { parseNameRules } from '#server/config/name-rules.js';
-import { SaslNames } from '#server/ops/sasl-names.js';
+import { SaslNames } from '#server/ops/identity/sasl-names.js';
 import { classPathOf, ROOT, SHORT_LIVED_JVM } from '../process/server-process.ts';
 
 const REALM = 'A.TEST';

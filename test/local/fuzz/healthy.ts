@@ -15,7 +15,7 @@ import {
   type WatcherEvent,
   writeAclVector,
 } from '@zabra/protocol';
-import { digestIdentity } from '#server/ops/digest-provider.js';
+import { digestIdentity } from '#server/ops/identity/digest-provider.js';
 import { HASHES } from '#server/peer/fixture-config.test-kit.js';
 import type { Fixture } from './fixture.ts';
 import { HEALTHY_ROOT } from './dictionary.ts';

@@ -4,7 +4,7 @@
  */
 
 import { base64, DigestResponse, JuteWriter, OpCode } from '@zabra/protocol';
-import { SASL_SCHEME } from '#server/ops/auth.js';
+import { SASL_SCHEME } from '#server/ops/identity/auth.js';
 import { HASHES } from '#server/peer/fixture-config.test-kit.js';
 import type { Fixture } from './fixture.ts';
 import { SASL_JANITOR, SASL_JANITOR_PASSWORD, SASL_PASSWORD, SASL_USER } from './servers.ts';

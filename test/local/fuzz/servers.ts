@@ -3,9 +3,9 @@
  * share of the inputs.
  */
 
-import { NO_SCHEMES } from '#server/ops/auth.js';
-import { digestIdentity } from '#server/ops/digest-provider.js';
-import { SaslUsers } from '#server/ops/sasl-users.js';
+import { NO_SCHEMES } from '#server/ops/identity/auth.js';
+import { digestIdentity } from '#server/ops/identity/digest-provider.js';
+import { SaslUsers } from '#server/ops/identity/sasl-users.js';
 import type { PeerConfig } from '#server/peer/api/peer-config.js';
 import { NO_THROTTLE } from '#server/peer/api/throttle-config.js';
 import { HASHES } from '#server/peer/fixture-config.test-kit.js';

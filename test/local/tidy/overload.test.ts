@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { JUTE_MAXBUFFER_DEFAULT } from '@zabra/protocol';
-import * as tuning from '#server/ops/tuning.js';
+import * as tuning from '#server/ops/base/tuning.js';
 import { type Caps, capsOf } from '#server/peer/overload/budget.js';
 import { Level, PRESSURE, type Row } from '#server/peer/overload/pressure.js';
 import { expectTable } from './generated-table.ts';

@@ -19,7 +19,7 @@ import { snapshotName } from '../log/file-names.ts';
 import { SnapshotReader } from '../log/snapshot-reader.ts';
 import { SnapshotSource } from '../log/snapshot-source.ts';
 import type { StateLoad } from '../ops/whole-state.ts';
-import { X509_SCHEME } from '../ops/x509-provider.ts';
+import { X509_SCHEME } from '../ops/identity/x509-provider.ts';
 import type { AdminAdapter } from '../peer/admin-adapter.ts';
 import type { RestoreResult, RestoreUpload } from '../peer/api/restore.ts';
 import type { Json } from '../peer/view/json-text.ts';

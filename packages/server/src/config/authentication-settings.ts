@@ -4,8 +4,8 @@
  * 16, storage-and-config.md 14).
  */
 
-import { SaslUsers } from '../ops/sasl-users.ts';
-import type { SchemeOptions } from '../ops/state-options.ts';
+import { SaslUsers } from '../ops/identity/sasl-users.ts';
+import type { SchemeOptions } from '../ops/base/state-options.ts';
 import type { AuthenticationConfig } from '../peer/api/authentication-config.ts';
 import type { QuorumAuthConfig } from '../peer/api/quorum-auth-config.ts';
 import { ConfigError, refusal } from './config-error.ts';

@@ -3,7 +3,7 @@
  * join the ensemble, and the rules that map principals to user names.
  */
 
-import { type NameRule, parsePrincipal, SaslNames } from '../ops/sasl-names.ts';
+import { type NameRule, parsePrincipal, SaslNames } from '../ops/identity/sasl-names.ts';
 import type { MemberPrincipals } from '../peer/api/member-principals.ts';
 import { refusal } from './config-error.ts';
 import type { ConfigValues } from './config-values.ts';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { SaslNames } from '../ops/sasl-names.ts';
+import { SaslNames } from '../ops/identity/sasl-names.ts';
 import { parseNameRules } from './name-rules.ts';
 
 function nameOf(text: string, principal: string, keeps = false): string {

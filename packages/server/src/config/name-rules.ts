@@ -10,7 +10,7 @@
  * between rules is optional.
  */
 
-import type { NameRule } from '../ops/sasl-names.ts';
+import type { NameRule } from '../ops/identity/sasl-names.ts';
 import { javaPattern } from './java-pattern.ts';
 
 const SELECTOR = /RULE:\[(?<count>\d+):(?<format>[^\]]*)\]/;

@@ -6,7 +6,7 @@
  * process reaches a new height, so that deleting data makes room again.
  */
 
-import * as Tuning from '../ops/tuning.ts';
+import * as Tuning from '../ops/base/tuning.ts';
 import { capacityOf } from '../peer/overload/budget.ts';
 
 export interface ProcessSample {

@@ -11,7 +11,7 @@ import vm from 'node:vm';
 import { orElse } from '../config/attempt.ts';
 import { memoryLimitBytes } from '../host/memory-limit.ts';
 import { trimMemory } from '../io/memory-trim.ts';
-import { GRACE_MS, MARGIN_PART, SAMPLE_MS, SOCKET_BYTES } from '../ops/tuning.ts';
+import { GRACE_MS, MARGIN_PART, SAMPLE_MS, SOCKET_BYTES } from '../ops/base/tuning.ts';
 import type { MemoryLimit } from '../peer/overload/budget.ts';
 import { Backstop, lineOf, type ProcessSample } from './backstop.ts';
 

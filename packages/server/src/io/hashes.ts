@@ -5,7 +5,7 @@
  */
 
 import { createHash, randomBytes } from 'node:crypto';
-import type { Hashes } from '../ops/state-options.ts';
+import type { Hashes } from '../ops/base/state-options.ts';
 
 export const nodeHashes: Hashes = {
   hash: (algorithm, bytes) => createHash(algorithm).update(bytes).digest(),

@@ -18,7 +18,7 @@ import { RECORD_BYTES_MAX } from '../log/segment-reader.ts';
 import { Storage } from '../log/storage.ts';
 import type { LogLevel, StorageFailure, StorageOptions } from '../log/storage-types.ts';
 import { ReplicatedState } from '../ops/replicated-state.ts';
-import type { StateOptions } from '../ops/state-options.ts';
+import type { StateOptions } from '../ops/base/state-options.ts';
 import { stateOptions, storageOptions } from '../peer/api/options.ts';
 import { StateRecovery } from '../peer/context/state-recovery.ts';
 import { CommittedLog } from '../zab/committed-log.ts';

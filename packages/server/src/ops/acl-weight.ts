@@ -6,10 +6,10 @@
  */
 
 import { type Id, type JuteReader, readAclVector } from '@zabra/protocol';
-import { AclFixUp, ENTRY_BYTES_MIN, isWorldOnly } from './acl-fix-up.ts';
-import { AUTH_SCHEME } from './auth.ts';
-import { ACL_TEXT_COPIES, type Database } from './database.ts';
-import { ACL_ENTRY_BYTES } from './tuning.ts';
+import { AclFixUp, ENTRY_BYTES_MIN, isWorldOnly } from './acl/acl-fix-up.ts';
+import { AUTH_SCHEME } from './identity/auth.ts';
+import { ACL_TEXT_COPIES, type Database } from './context/database.ts';
+import { ACL_ENTRY_BYTES } from './base/tuning.ts';
 
 /** Longer lists count as new without a lookup, which would have to expand them. */
 const SHARED_ENTRIES_MAX = 32;

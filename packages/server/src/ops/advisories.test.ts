@@ -15,10 +15,10 @@ import {
   utf8Encode,
   writeStringVector,
 } from '@zabra/protocol';
-import { DigestMd5 } from './digest-md5.ts';
+import { DigestMd5 } from './identity/digest-md5.ts';
 import { keeperFixture, listBody, removeBody } from './keeper-fixture.test-kit.ts';
-import { parseQuota } from './quota-text.ts';
-import { SaslUsers } from './sasl-users.ts';
+import { parseQuota } from './quota/quota-text.ts';
+import { SaslUsers } from './identity/sasl-users.ts';
 import {
   ALICE,
   BOB,

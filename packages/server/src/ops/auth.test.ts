@@ -14,10 +14,10 @@ import {
   OpCode,
   Perms,
 } from '@zabra/protocol';
-import { AclFixUp } from './acl-fix-up.ts';
-import { AuthProviders } from './auth.ts';
-import { digestIdentity } from './digest-provider.ts';
-import { isPermitted } from './permission.ts';
+import { AclFixUp } from './acl/acl-fix-up.ts';
+import { AuthProviders } from './identity/auth.ts';
+import { digestIdentity } from './identity/digest-provider.ts';
+import { isPermitted } from './acl/permission.ts';
 import {
   ALICE,
   type Body,

@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import { JuteReader, type JuteWriter, OpCode, Prng } from '@zabra/protocol';
 import { CACHED_CHILDREN_MIN } from '../tree/child-lists.ts';
 import { WatchMode } from '../tree/watch-mode.ts';
-import { LONG_TURN_WORK } from './bulk-work.ts';
+import { LONG_TURN_WORK } from './base/bulk-work.ts';
 import { keeperFixture } from './keeper-fixture.test-kit.ts';
 import { ALICE, StateFixture, TestWatcher } from './state-fixture.test-kit.ts';
 

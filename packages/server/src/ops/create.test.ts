@@ -37,7 +37,7 @@ import {
   type Who,
   worldAcl,
 } from './state-fixture.test-kit.ts';
-import type { StateOptions } from './state-options.ts';
+import type { StateOptions } from './base/state-options.ts';
 
 /** A tree in which every check of create can fail. */
 function bedWithTraps(options: Partial<StateOptions> = {}): StateFixture {

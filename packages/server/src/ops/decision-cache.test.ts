@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { Perms, Prng } from '@zabra/protocol';
-import { IpProvider } from './ip-provider.ts';
-import { isPermitted } from './permission.ts';
+import { IpProvider } from './identity/ip-provider.ts';
+import { isPermitted } from './acl/permission.ts';
 import { StateFixture } from './state-fixture.test-kit.ts';
 
 const host = (n: number) => ({ scheme: 'ip', id: `10.0.${n >> 8}.${n & 255}` });

@@ -16,18 +16,18 @@ import {
   JuteReader,
   OpCode,
 } from '@zabra/protocol';
-import { skipAcl } from './acl-memo.ts';
+import { skipAcl } from './acl/acl-memo.ts';
 import { AclWeight } from './acl-weight.ts';
-import type { Database } from './database.ts';
-import type { PendingChanges } from './pending-changes.ts';
-import type { OpRequest } from './request.ts';
+import type { Database } from './context/database.ts';
+import type { PendingChanges } from './base/pending-changes.ts';
+import type { OpRequest } from './base/request.ts';
 import {
   OBJECT_BYTES,
   RESERVE_EPHEMERALS,
   SMALL_ACL_ENTRIES,
   SMALL_BYTES,
   ZNODE_BYTES,
-} from './tuning.ts';
+} from './base/tuning.ts';
 
 /** Bit flags, so that a set of refused demands fits in one number. Members exchange such sets. */
 export const Demand = {

@@ -6,8 +6,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, type Id, utf8Encode } from '@zabra/protocol';
-import { AclFixUp } from './acl-fix-up.ts';
-import { AuthProviders, NO_SCHEMES } from './auth.ts';
+import { AclFixUp } from './acl/acl-fix-up.ts';
+import { AuthProviders, NO_SCHEMES } from './identity/auth.ts';
 import { HASHES } from './state-fixture.test-kit.ts';
 
 const IP: Id = { scheme: 'ip', id: '10.0.0.1' };

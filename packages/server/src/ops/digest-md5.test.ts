@@ -7,8 +7,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DigestResponse, utf8Decode, utf8Encode } from '@zabra/protocol';
 import fc from 'fast-check';
-import { CLIENT_SERVICE, DigestMd5, type DigestService, QUORUM_SERVICE } from './digest-md5.ts';
-import { SaslUsers } from './sasl-users.ts';
+import {
+  CLIENT_SERVICE,
+  DigestMd5,
+  type DigestService,
+  QUORUM_SERVICE,
+} from './identity/digest-md5.ts';
+import { SaslUsers } from './identity/sasl-users.ts';
 import { HASHES } from './state-fixture.test-kit.ts';
 
 const USERS = new SaslUsers(

@@ -1,9 +1,9 @@
 /** Checks whether a write would succeed on the committed tree, without creating a transaction. */
 
 import { ErrorCode, JuteWriter } from '@zabra/protocol';
-import type { Database } from './database.ts';
-import { PrepareContext } from './prepare-context.ts';
-import type { OpRequest } from './request.ts';
+import type { Database } from './context/database.ts';
+import { PrepareContext } from './context/prepare-context.ts';
+import type { OpRequest } from './base/request.ts';
 import type { OperationTable } from './table.ts';
 
 export class DryRun {

@@ -16,7 +16,7 @@ import {
   writeRemoveRecursiveRequest,
 } from '@zabra/protocol';
 import { type Body, StateFixture } from './state-fixture.test-kit.ts';
-import type { StateOptions } from './state-options.ts';
+import type { StateOptions } from './base/state-options.ts';
 
 export const ZONE = 'zone-a';
 

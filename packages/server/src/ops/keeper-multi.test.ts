@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, type MultiOp, OpCode, Perms, readMultiResponse } from '@zabra/protocol';
 import { keeperFixture, txnText } from './keeper-fixture.test-kit.ts';
-import { MultiForm } from './multi-form.ts';
+import { MultiForm } from './writes/multi-form.ts';
 import {
   BOB,
   createBody,

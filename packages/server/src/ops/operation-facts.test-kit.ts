@@ -18,9 +18,9 @@ import {
   type RecordName,
   recordFields,
 } from '@zabra/protocol';
-import { GENERAL_REFUSALS, type Refused } from './general-refusals.ts';
-import { KeeperNodes } from './keeper-nodes.ts';
-import type { OperationFacts } from './operation-facts.ts';
+import { GENERAL_REFUSALS, type Refused } from './base/general-refusals.ts';
+import { KeeperNodes } from './base/keeper-nodes.ts';
+import type { OperationFacts } from './base/operation-facts.ts';
 import { OperationTable } from './table.ts';
 
 /** The metadata of all operations, including Keeper's. */

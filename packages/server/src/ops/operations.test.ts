@@ -23,8 +23,8 @@ import {
 } from '@zabra/protocol';
 import { filteredBody, keeperFixture, listBody, removeBody } from './keeper-fixture.test-kit.ts';
 import { checkBody, FACTS } from './operation-facts.test-kit.ts';
-import type { OperationFacts } from './operation-facts.ts';
-import { PEER_OPERATIONS } from './peer-operations.ts';
+import type { OperationFacts } from './base/operation-facts.ts';
+import { PEER_OPERATIONS } from './base/peer-operations.ts';
 import {
   type Body,
   createBody,
@@ -37,7 +37,7 @@ import {
   setDataBody,
   worldAcl,
 } from './state-fixture.test-kit.ts';
-import type { StateOptions } from './state-options.ts';
+import type { StateOptions } from './base/state-options.ts';
 
 const OF_THE_PEER: readonly OperationFacts[] = PEER_OPERATIONS;
 const ABOUT_THE_TREE = FACTS.filter((facts) => !OF_THE_PEER.includes(facts));

@@ -19,9 +19,9 @@ import {
   WatcherType,
   Xid,
 } from '@zabra/protocol';
-import { GENERAL_REFUSALS, type GeneralRefusal } from './general-refusals.ts';
+import { GENERAL_REFUSALS, type GeneralRefusal } from './base/general-refusals.ts';
 import { FACTS } from './operation-facts.test-kit.ts';
-import type { OperationFacts } from './operation-facts.ts';
+import type { OperationFacts } from './base/operation-facts.ts';
 
 /** For each operation, a test file under packages/server/src and the name of a test in it. */
 export const OPERATION_TESTS: Readonly<Record<OpName, readonly [file: string, name: string]>> = {

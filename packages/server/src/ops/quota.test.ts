@@ -13,7 +13,7 @@ import {
   Prng,
   readMultiResponse,
 } from '@zabra/protocol';
-import { isQuotaText, parseQuota, usageText } from './quota-text.ts';
+import { isQuotaText, parseQuota, usageText } from './quota/quota-text.ts';
 import {
   type Body,
   createBody,

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ErrorCode, JuteReader, OpCode, readStat } from '@zabra/protocol';
 import { ALICE, type Body, EXPIRED, StateFixture, type Who } from './state-fixture.test-kit.ts';
-import type { ReconfigRequest, ReconfigValidator } from './state-options.ts';
+import type { ReconfigRequest, ReconfigValidator } from './base/state-options.ts';
 
 const TEXT = 'server.9=h:1:2:participant\nversion=1';
 const BODY: Body = (w) => {

@@ -23,19 +23,19 @@ import {
   ZXID_MAX,
   ZXID_NONE,
 } from '@zabra/protocol';
-import { ApplyContext } from './apply-context.ts';
-import { ApplyResult } from './apply-result.ts';
-import type { AuthOutcome } from './auth.ts';
-import { Database } from './database.ts';
+import { ApplyContext } from './context/apply-context.ts';
+import { ApplyResult } from './base/apply-result.ts';
+import type { AuthOutcome } from './identity/auth.ts';
+import { Database } from './context/database.ts';
 import { DigestAgreement } from './digest-agreement.ts';
-import type { PendingChanges } from './pending-changes.ts';
-import { PrepareContext } from './prepare-context.ts';
-import { ANY_BYTES, ReadContext } from './read-context.ts';
-import type { OpRequest } from './request.ts';
-import type { Hashes, StateOptions } from './state-options.ts';
+import type { PendingChanges } from './base/pending-changes.ts';
+import { PrepareContext } from './context/prepare-context.ts';
+import { ANY_BYTES, ReadContext } from './context/read-context.ts';
+import type { OpRequest } from './base/request.ts';
+import type { Hashes, StateOptions } from './base/state-options.ts';
 import { OperationTable } from './table.ts';
 import { TreeTrace } from './tree-trace.ts';
-import type { Watcher } from './watcher.ts';
+import type { Watcher } from './base/watcher.ts';
 import { type LoadOwner, StateBody, StateLoad } from './whole-state.ts';
 
 /** The offset of the type, which is the last field of a TxnHeader. */

@@ -5,8 +5,8 @@
  */
 
 import { type JuteReader, OpCode } from '@zabra/protocol';
-import { MultiForm } from './multi-form.ts';
-import type { OpRequest } from './request.ts';
+import { MultiForm } from './writes/multi-form.ts';
+import type { OpRequest } from './base/request.ts';
 import type { OperationTable } from './table.ts';
 
 /** For a sync, leaves `reader.rangeEnd` at the end of the path. */

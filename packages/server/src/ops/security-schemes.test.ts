@@ -6,10 +6,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Acl, ErrorCode, type Id } from '@zabra/protocol';
-import { AclFixUp } from './acl-fix-up.ts';
-import { AuthProviders, NO_SCHEMES } from './auth.ts';
-import { isDistinguishedName } from './distinguished-name.ts';
-import { isPermitted } from './permission.ts';
+import { AclFixUp } from './acl/acl-fix-up.ts';
+import { AuthProviders, NO_SCHEMES } from './identity/auth.ts';
+import { isDistinguishedName } from './identity/distinguished-name.ts';
+import { isPermitted } from './acl/permission.ts';
 import { HASHES } from './state-fixture.test-kit.ts';
 
 const SCHEMES = {

@@ -15,7 +15,7 @@ import {
   readTxnHeader,
   type TxnHeader,
 } from '@zabra/protocol';
-import { RECORDED_EPHEMERALS_MAX } from './close-session.ts';
+import { RECORDED_EPHEMERALS_MAX } from './writes/close-session.ts';
 import {
   ALICE,
   BOB,

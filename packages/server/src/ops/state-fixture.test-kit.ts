@@ -20,14 +20,14 @@ import {
   writeAclVector,
   writeMultiRequest,
 } from '@zabra/protocol';
-import type { ApplyResult } from './apply-result.ts';
-import type { GeneralCode } from './general-refusals.ts';
-import { MultiForm } from './multi-form.ts';
+import type { ApplyResult } from './base/apply-result.ts';
+import type { GeneralCode } from './base/general-refusals.ts';
+import { MultiForm } from './writes/multi-form.ts';
 import { checkAnswer } from './operation-facts.test-kit.ts';
 import { ReplicatedState } from './replicated-state.ts';
-import type { OpRequest } from './request.ts';
-import type { Hashes, StateOptions } from './state-options.ts';
-import type { Watcher } from './watcher.ts';
+import type { OpRequest } from './base/request.ts';
+import type { Hashes, StateOptions } from './base/state-options.ts';
+import type { Watcher } from './base/watcher.ts';
 
 export const HASHES: Hashes = {
   hash: (algorithm, bytes) => new Uint8Array(createHash(algorithm).update(bytes).digest()),

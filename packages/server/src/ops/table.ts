@@ -8,18 +8,18 @@
  */
 
 import { assert, isKeeperOp, type JuteReader, OpCode } from '@zabra/protocol';
-import type { KeeperNodes } from './keeper-nodes.ts';
-import { KEEPER_READ_OPERATIONS, KEEPER_WRITE_OPERATIONS } from './keeper-operations.ts';
-import { looksAtOneZnode, withKeeperNodes } from './keeper-reads.ts';
-import { Multi, multiOperation } from './multi.ts';
-import type { MultiForm } from './multi-form.ts';
-import { multiReadOperation } from './multi-read.ts';
-import type { ReadOperation, WriteLookup, WriteOperation } from './operation.ts';
-import type { OperationFacts } from './operation-facts.ts';
-import { PEER_OPERATIONS } from './peer-operations.ts';
-import { READ_OPERATIONS } from './read-operations.ts';
-import { WATCH_OPERATIONS } from './watch-operations.ts';
-import { WRITE_OPERATIONS } from './write-operations.ts';
+import type { KeeperNodes } from './base/keeper-nodes.ts';
+import { KEEPER_READ_OPERATIONS, KEEPER_WRITE_OPERATIONS } from './keeper/keeper-operations.ts';
+import { looksAtOneZnode, withKeeperNodes } from './keeper/keeper-reads.ts';
+import { Multi, multiOperation } from './writes/multi.ts';
+import type { MultiForm } from './writes/multi-form.ts';
+import { multiReadOperation } from './reads/multi-read.ts';
+import type { ReadOperation, WriteLookup, WriteOperation } from './context/operation.ts';
+import type { OperationFacts } from './base/operation-facts.ts';
+import { PEER_OPERATIONS } from './base/peer-operations.ts';
+import { READ_OPERATIONS } from './reads/read-operations.ts';
+import { WATCH_OPERATIONS } from './reads/watch-operations.ts';
+import { WRITE_OPERATIONS } from './writes/write-operations.ts';
 
 export type { MultiForm };
 

@@ -9,7 +9,7 @@ import { EventType } from '@zabra/protocol';
 import fc from 'fast-check';
 import { WatchMode } from '../tree/watch-mode.ts';
 import { WatchTable } from '../tree/watch-table.ts';
-import { WatchBacklog } from './watch-backlog.ts';
+import { WatchBacklog } from './watches/watch-backlog.ts';
 
 const { NODE_CREATED, NODE_DELETED, NODE_DATA_CHANGED, NODE_CHILDREN_CHANGED } = EventType;
 const { DATA, CHILD, PERSISTENT, RECURSIVE } = WatchMode;

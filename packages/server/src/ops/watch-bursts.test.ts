@@ -5,7 +5,7 @@ import { it } from 'node:test';
 import { type Acl, OPEN_ACL_UNSAFE, Perms } from '@zabra/protocol';
 import { WatchMode } from '../tree/watch-mode.ts';
 import { StateFixture } from './state-fixture.test-kit.ts';
-import type { Watcher } from './watcher.ts';
+import type { Watcher } from './base/watcher.ts';
 
 class CountingWatcher implements Watcher {
   readonly watcherId: number;

@@ -10,7 +10,7 @@ import type { DataTree } from '../tree/data-tree.ts';
 import { SessionTable } from '../tree/session-table.ts';
 import { StateStream } from '../tree/state-stream.ts';
 import { TreeLoader } from '../tree/tree-loader.ts';
-import { type Database, treeBytesOf } from './database.ts';
+import { type Database, treeBytesOf } from './context/database.ts';
 import type { TreeTrace } from './tree-trace.ts';
 
 /** A StateStream with the zxid of its state. */

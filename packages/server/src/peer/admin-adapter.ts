@@ -9,7 +9,7 @@
  */
 
 import { type Id, Perms, utf8Encode } from '@zabra/protocol';
-import type { Database } from '../ops/database.ts';
+import type { Database } from '../ops/context/database.ts';
 import type { StateLoad } from '../ops/whole-state.ts';
 import type { RestoreResult, RestoreUpload } from './api/restore.ts';
 import type { ServerContext } from './context/server-context.ts';

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type MultiOp, OpCode, Perms, writeMultiEnd, writeMultiHeader } from '@zabra/protocol';
-import { NO_SCHEMES } from '../ops/auth.ts';
+import { NO_SCHEMES } from '../ops/identity/auth.ts';
 import {
   createBody,
   multiBody,

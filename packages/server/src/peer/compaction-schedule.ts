@@ -3,7 +3,7 @@
  * runs in small steps, one per iteration of the event loop.
  */
 
-import { MARGIN_PART, PATIENCE_MS } from '../ops/tuning.ts';
+import { MARGIN_PART, PATIENCE_MS } from '../ops/base/tuning.ts';
 import type { ServerContext } from './context/server-context.ts';
 import { Level } from './overload/pressure.ts';
 

@@ -15,7 +15,7 @@ import {
   writeAclVector,
   writeLearnerInfo,
 } from '@zabra/protocol';
-import type { GeneralCode } from '../ops/general-refusals.ts';
+import type { GeneralCode } from '../ops/base/general-refusals.ts';
 import { ReplicatedState } from '../ops/replicated-state.ts';
 import { stateOptions } from './api/options.ts';
 import { configOf, HASHES, WALL_START_MS } from './fixture-config.test-kit.ts';

@@ -1,7 +1,7 @@
 /** The default server configuration and hash functions of the test fixtures. */
 
 import { createHash } from 'node:crypto';
-import type { Hashes } from '../ops/state-options.ts';
+import type { Hashes } from '../ops/base/state-options.ts';
 import { NO_AUTHENTICATION } from './api/authentication-config.ts';
 import type { PeerConfig } from './api/peer-config.ts';
 import { REAPER_DEFAULTS } from './api/reaper-config.ts';

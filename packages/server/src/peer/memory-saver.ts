@@ -3,7 +3,7 @@
  * log, compacts the znodes and the watches, and has the evictor relieve the clients' account.
  */
 
-import { REPEAT_MS } from '../ops/tuning.ts';
+import { REPEAT_MS } from '../ops/base/tuning.ts';
 import { CompactionSchedule } from './compaction-schedule.ts';
 import type { ServerContext } from './context/server-context.ts';
 import type { Holder } from './overload/holder.ts';

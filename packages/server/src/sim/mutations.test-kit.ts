@@ -150,7 +150,7 @@ export const MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: 'A change of data fires its watches',
-    file: 'ops/watch-events.js',
+    file: 'ops/watches/watch-events.js',
     find: 'this.#trigger(EventType.NODE_DATA_CHANGED, path, zxid, null, path);',
     replace: ';',
     property: /^A watch fires before/,
@@ -158,7 +158,7 @@ export const MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: 'Sequence numbers count all children ever created, including deleted ones',
-    file: 'ops/create.js',
+    file: 'ops/writes/create.js',
     find: 'sequentialName(path, parent.cversion)',
     replace: 'sequentialName(path, parent.childCount)',
     property: /^Writes are linearizable/,

@@ -7,7 +7,7 @@
 // oxlint-disable-next-line no-restricted-imports -- a digest is the same on every machine
 import { createHash } from 'node:crypto';
 import { Prng } from '@zabra/protocol';
-import type { Hashes } from '../ops/state-options.ts';
+import type { Hashes } from '../ops/base/state-options.ts';
 
 export function simHashes(seed: number): Hashes {
   const prng = new Prng(seed);

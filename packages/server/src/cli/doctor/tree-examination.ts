@@ -4,7 +4,7 @@
  * memory that the tree uses.
  */
 
-import { NodeKind, nodeKind } from '../../ops/owner.ts';
+import { NodeKind, nodeKind } from '../../ops/base/owner.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import { outputBytesMax } from '../../peer/api/options.ts';
 import type { PeerConfig } from '../../peer/api/peer-config.ts';

@@ -7,7 +7,7 @@
 
 import { createHmac, randomBytes } from 'node:crypto';
 import { type Acl, type AclResult, Perms, type Stat, type ZooKeeperClient } from '@zabra/client';
-import { IpProvider } from '../../ops/ip-provider.ts';
+import { IpProvider } from '../../ops/identity/ip-provider.ts';
 import { hasCode } from '../../subtree/failure.ts';
 import { forbidden, Refusal } from '../api/refusal.ts';
 import type { SessionName } from '../api/shapes.ts';

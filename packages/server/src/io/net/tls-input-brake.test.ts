@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import type net from 'node:net';
 import { it, type TestContext } from 'node:test';
 import tls from 'node:tls';
-import { TLS_SENDERS } from '../../ops/tuning.ts';
+import { TLS_SENDERS } from '../../ops/base/tuning.ts';
 import { ours, SERVER, until, useSeats } from '../tls/tls-seat.test-kit.ts';
 import { TlsInputBrake } from './tls-input-brake.ts';
 

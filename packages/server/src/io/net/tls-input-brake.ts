@@ -8,7 +8,7 @@
  */
 
 import type net from 'node:net';
-import { LIGHT_BYTES, TLS_SENDERS } from '../../ops/tuning.ts';
+import { LIGHT_BYTES, TLS_SENDERS } from '../../ops/base/tuning.ts';
 import { setReading } from './node-internals.ts';
 
 export class TlsInputBrake {

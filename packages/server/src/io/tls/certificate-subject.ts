@@ -13,7 +13,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Id } from '@zabra/protocol';
 import { orElse } from '../../config/attempt.ts';
-import { X509_SCHEME } from '../../ops/x509-provider.ts';
+import { X509_SCHEME } from '../../ops/identity/x509-provider.ts';
 import { Der, Tag } from './der.ts';
 import { certificateFields } from './x509-fields.ts';
 

@@ -3,10 +3,10 @@
  * connection must authenticate before it is served (client-protocol.md 13.3 and 13.6).
  */
 
-import { NO_SCHEMES } from '../../ops/auth.ts';
-import type { SaslNames } from '../../ops/sasl-names.ts';
-import type { SaslUsers } from '../../ops/sasl-users.ts';
-import type { SchemeOptions } from '../../ops/state-options.ts';
+import { NO_SCHEMES } from '../../ops/identity/auth.ts';
+import type { SaslNames } from '../../ops/identity/sasl-names.ts';
+import type { SaslUsers } from '../../ops/identity/sasl-users.ts';
+import type { SchemeOptions } from '../../ops/base/state-options.ts';
 
 export interface AuthenticationConfig {
   readonly schemes: SchemeOptions;

@@ -4,7 +4,7 @@
  * user and service in all trusted realms.
  */
 
-import { type Principal, parsePrincipal } from '../../ops/sasl-names.ts';
+import { type Principal, parsePrincipal } from '../../ops/identity/sasl-names.ts';
 
 export interface MemberPrincipals {
   /** This server's own principals. A member has the service and realm of one of them. */

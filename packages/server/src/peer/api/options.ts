@@ -4,7 +4,7 @@
 
 import { JUTE_MAXBUFFER_DEFAULT, Prng } from '@zabra/protocol';
 import type { StorageListener, StorageOptions } from '../../log/storage-types.ts';
-import type { StateOptions } from '../../ops/state-options.ts';
+import type { StateOptions } from '../../ops/base/state-options.ts';
 import { drawPathHash } from '../../tree/path-hash.ts';
 import { MemberPace } from '../../zab/member-pace.ts';
 import { QUEUE_BYTES_MAX_DEFAULT, type ZabLimits } from '../../zab/zab-host.ts';

@@ -4,7 +4,7 @@
  * exists.
  */
 
-import type { KeeperOptions } from '../../ops/keeper-nodes.ts';
+import type { KeeperOptions } from '../../ops/base/keeper-nodes.ts';
 import type { ClientAddress, EnsembleConfig, ProposedConfig } from '../../zab/ensemble-config.ts';
 import type { AuthenticationConfig } from './authentication-config.ts';
 import type { QuorumAuthConfig } from './quorum-auth-config.ts';

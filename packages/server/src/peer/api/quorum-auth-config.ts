@@ -4,7 +4,7 @@
  * as a member.
  */
 
-import type { SaslUsers } from '../../ops/sasl-users.ts';
+import type { SaslUsers } from '../../ops/identity/sasl-users.ts';
 import type { MemberPrincipals } from './member-principals.ts';
 
 export interface QuorumAuthConfig {

@@ -8,7 +8,7 @@
  */
 
 import { OpCode } from '@zabra/protocol';
-import { LIGHT_BYTES, PATIENCE_MS, PIPELINE_LENGTH, READ_BYTES } from '../../ops/tuning.ts';
+import { LIGHT_BYTES, PATIENCE_MS, PIPELINE_LENGTH, READ_BYTES } from '../../ops/base/tuning.ts';
 import { QUEUE_BYTES_MAX_DEFAULT } from '../../zab/zab-host.ts';
 import type { ThrottleConfig } from '../api/throttle-config.ts';
 import type { ServerContext } from '../context/server-context.ts';

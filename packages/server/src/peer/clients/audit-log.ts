@@ -19,7 +19,7 @@ import {
   readSetACLRequest,
   truncated,
 } from '@zabra/protocol';
-import type { ApplyResult } from '../../ops/apply-result.ts';
+import type { ApplyResult } from '../../ops/base/apply-result.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import { REPEATED_USER_LENGTH_MAX, VALUE_LENGTH_MAX } from '../context/text-limits.ts';
 import type { PendingRequest } from './client-connection.ts';

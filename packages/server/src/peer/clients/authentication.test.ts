@@ -17,8 +17,8 @@ import {
   utf8Encode,
   writeAclVector,
 } from '@zabra/protocol';
-import { NO_SCHEMES } from '../../ops/auth.ts';
-import { SaslUsers } from '../../ops/sasl-users.ts';
+import { NO_SCHEMES } from '../../ops/identity/auth.ts';
+import { SaslUsers } from '../../ops/identity/sasl-users.ts';
 import { createBody } from '../../ops/state-fixture.test-kit.ts';
 import type { AuthenticationConfig } from '../api/authentication-config.ts';
 import { NO_AUTHENTICATION } from '../api/authentication-config.ts';

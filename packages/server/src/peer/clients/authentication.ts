@@ -12,11 +12,11 @@ import {
   printable,
   utf8Decode,
 } from '@zabra/protocol';
-import { type AuthOutcome, SASL_SCHEME } from '../../ops/auth.ts';
-import { DigestMd5 } from '../../ops/digest-md5.ts';
-import { ENSEMBLE_SCHEME } from '../../ops/ensemble-provider.ts';
-import type { PeerCode } from '../../ops/peer-operations.ts';
-import type { NameOutcome } from '../../ops/sasl-names.ts';
+import { type AuthOutcome, SASL_SCHEME } from '../../ops/identity/auth.ts';
+import { DigestMd5 } from '../../ops/identity/digest-md5.ts';
+import { ENSEMBLE_SCHEME } from '../../ops/identity/ensemble-provider.ts';
+import type { PeerCode } from '../../ops/base/peer-operations.ts';
+import type { NameOutcome } from '../../ops/identity/sasl-names.ts';
 import type { AuthenticationConfig } from '../api/authentication-config.ts';
 import type { SaslAnswer as WorldAnswer } from '../api/ready.ts';
 import type { ServerContext } from '../context/server-context.ts';

@@ -6,8 +6,8 @@
 
 import { ErrorCode } from '@zabra/protocol';
 import { partCountOf } from '../../ops/demand.ts';
-import type { PeerCode } from '../../ops/peer-operations.ts';
-import type { OpRequest } from '../../ops/request.ts';
+import type { PeerCode } from '../../ops/base/peer-operations.ts';
+import type { OpRequest } from '../../ops/base/request.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import { type ClientConnection, PendingRequest } from './client-connection.ts';
 

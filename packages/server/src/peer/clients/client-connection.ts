@@ -15,12 +15,12 @@ import {
   RingQueue,
   Xid,
 } from '@zabra/protocol';
-import type { DigestMd5 } from '../../ops/digest-md5.ts';
-import type { PeerCode } from '../../ops/peer-operations.ts';
+import type { DigestMd5 } from '../../ops/identity/digest-md5.ts';
+import type { PeerCode } from '../../ops/base/peer-operations.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
-import type { OpRequest } from '../../ops/request.ts';
-import { LIGHT_BYTES, OBJECT_BYTES, READ_BYTES } from '../../ops/tuning.ts';
-import type { Watcher } from '../../ops/watcher.ts';
+import type { OpRequest } from '../../ops/base/request.ts';
+import { LIGHT_BYTES, OBJECT_BYTES, READ_BYTES } from '../../ops/base/tuning.ts';
+import type { Watcher } from '../../ops/base/watcher.ts';
 import type { Output, Ready, SharedBytes } from '../api/ready.ts';
 import type { ServerStats } from '../context/server-stats.ts';
 import { Charge, type Holder } from '../overload/holder.ts';

@@ -17,9 +17,9 @@ import {
   writeConnectResponse,
   zxidToHex,
 } from '@zabra/protocol';
-import type { ApplyResult } from '../../ops/apply-result.ts';
-import { CurrentRequest } from '../../ops/request.ts';
-import { GRACE_MS } from '../../ops/tuning.ts';
+import type { ApplyResult } from '../../ops/base/apply-result.ts';
+import { CurrentRequest } from '../../ops/base/request.ts';
+import { GRACE_MS } from '../../ops/base/tuning.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import { isLoopback } from '../overload/allowance.ts';
 import type { BoundSessions } from './bound-sessions.ts';

@@ -12,8 +12,8 @@
  */
 
 import { ErrorCode, type Id, int64Hex, OpCode } from '@zabra/protocol';
-import type { GeneralCode } from '../../ops/general-refusals.ts';
-import { CurrentRequest, type OpRequest } from '../../ops/request.ts';
+import type { GeneralCode } from '../../ops/base/general-refusals.ts';
+import { CurrentRequest, type OpRequest } from '../../ops/base/request.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import { SessionTracker } from './session-tracker.ts';
 import type { WriteSequencer } from './write-sequencer.ts';

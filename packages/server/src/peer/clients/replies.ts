@@ -5,10 +5,10 @@
  */
 
 import { copyBytes, ErrorCode, JuteWriter, OpCode } from '@zabra/protocol';
-import { writeRefusedMulti } from '../../ops/multi-reply.ts';
-import type { CurrentRequest } from '../../ops/request.ts';
-import { ANY_BYTES } from '../../ops/read-context.ts';
-import { ENTRY_WORK } from '../../ops/tuning.ts';
+import { writeRefusedMulti } from '../../ops/context/multi-reply.ts';
+import type { CurrentRequest } from '../../ops/base/request.ts';
+import { ANY_BYTES } from '../../ops/context/read-context.ts';
+import { ENTRY_WORK } from '../../ops/base/tuning.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { Admission } from './admission.ts';
 import {

@@ -4,7 +4,7 @@
  */
 
 import { JuteReader, OpCode } from '@zabra/protocol';
-import { ENTRY_WORK, LIGHT_READ_BYTES } from '../../ops/tuning.ts';
+import { ENTRY_WORK, LIGHT_READ_BYTES } from '../../ops/base/tuning.ts';
 import type { NodeStore } from '../../tree/node-store.ts';
 import type { ClientConnection } from './client-connection.ts';
 

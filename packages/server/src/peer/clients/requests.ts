@@ -16,10 +16,10 @@ import {
   Xid,
   ZXID_NONE,
 } from '@zabra/protocol';
-import { ApplyResult } from '../../ops/apply-result.ts';
+import { ApplyResult } from '../../ops/base/apply-result.ts';
 import { hiddenBytesOf } from '../../ops/demand.ts';
-import { MultiForm } from '../../ops/multi-form.ts';
-import { CurrentRequest, type OpRequest } from '../../ops/request.ts';
+import { MultiForm } from '../../ops/writes/multi-form.ts';
+import { CurrentRequest, type OpRequest } from '../../ops/base/request.ts';
 import { formOf } from '../../ops/request-form.ts';
 import { RequestKind } from '../../ops/table.ts';
 import type { SaslAnswer as WorldAnswer } from '../api/ready.ts';

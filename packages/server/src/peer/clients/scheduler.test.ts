@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { JuteWriter, OpCode, Xid } from '@zabra/protocol';
-import { SHARE_WORK, TURN_WORK } from '../../ops/tuning.ts';
+import { SHARE_WORK, TURN_WORK } from '../../ops/base/tuning.ts';
 import type { FixtureClient } from '../fixture-client.test-kit.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
 import { Wait } from './client-connection.ts';

@@ -9,7 +9,7 @@
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';
-import * as Tuning from '../../ops/tuning.ts';
+import * as Tuning from '../../ops/base/tuning.ts';
 import { outputBytesMax } from '../api/options.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { Ledger } from '../overload/ledger.ts';

@@ -5,8 +5,8 @@
  * The results are reported to an `OrderClient` in zxid order.
  */
 
-import type { ApplyResult } from '../../ops/apply-result.ts';
-import type { OpRequest } from '../../ops/request.ts';
+import type { ApplyResult } from '../../ops/base/apply-result.ts';
+import type { OpRequest } from '../../ops/base/request.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import type { ClientConnection, ClientSession, PendingRequest } from './client-connection.ts';
 import type { SessionTracker } from './session-tracker.ts';

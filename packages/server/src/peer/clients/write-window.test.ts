@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { WINDOW_MIN } from '../../ops/tuning.ts';
+import { WINDOW_MIN } from '../../ops/base/tuning.ts';
 import { WriteWindow } from './write-window.ts';
 
 const OFFERED = 1000;

@@ -8,7 +8,13 @@
  * building a long queue.
  */
 
-import { MEASURE_MS, PATIENCE_MS, ROUND_TRIPS, WINDOW_MIN, YIELD_MS } from '../../ops/tuning.ts';
+import {
+  MEASURE_MS,
+  PATIENCE_MS,
+  ROUND_TRIPS,
+  WINDOW_MIN,
+  YIELD_MS,
+} from '../../ops/base/tuning.ts';
 
 export class WriteWindow {
   size = Number.POSITIVE_INFINITY;

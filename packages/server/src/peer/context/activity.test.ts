@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { OpCode, writeMultiRequest } from '@zabra/protocol';
 import fc from 'fast-check';
-import { CurrentRequest } from '../../ops/request.ts';
+import { CurrentRequest } from '../../ops/base/request.ts';
 import { ReportFixture } from '../report-fixture.test-kit.ts';
 import { type ActivityReport, activityReport, ROWS_MAX } from '../view/activity-report.ts';
 import { Activity, WINDOW_MS } from './activity.ts';

@@ -5,7 +5,7 @@
  */
 
 import { type Id, OpCode, REQUEST_HEADER_BYTES, utf8Decode } from '@zabra/protocol';
-import type { OpRequest } from '../../ops/request.ts';
+import type { OpRequest } from '../../ops/base/request.ts';
 import { intAt } from './namespace-bytes.ts';
 import { Sampler } from './sampler.ts';
 

@@ -21,7 +21,7 @@ import { IF_FILE_COPY } from '../../log/remedies.ts';
 import { Storage } from '../../log/storage.ts';
 import type { StorageListener } from '../../log/storage-types.ts';
 import { ReplicatedState } from '../../ops/replicated-state.ts';
-import type { Hashes, StateOptions } from '../../ops/state-options.ts';
+import type { Hashes, StateOptions } from '../../ops/base/state-options.ts';
 import { CommittedLog } from '../../zab/committed-log.ts';
 import { newHistoryId } from '../../zab/history-id.ts';
 import type { Proposal } from '../../zab/proposal.ts';

@@ -5,7 +5,7 @@
  */
 
 import { EventType, OpCode } from '@zabra/protocol';
-import type { OpRequest } from '../../ops/request.ts';
+import type { OpRequest } from '../../ops/base/request.ts';
 import { Activity, type ActivitySource } from './activity.ts';
 import { NamespaceBytes } from './namespace-bytes.ts';
 import { NotableEvents } from './notable-events.ts';

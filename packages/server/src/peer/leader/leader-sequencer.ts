@@ -18,7 +18,7 @@ import {
   RingQueue,
 } from '@zabra/protocol';
 import { hiddenBytesOf } from '../../ops/demand.ts';
-import { CurrentRequest, type OpRequest } from '../../ops/request.ts';
+import { CurrentRequest, type OpRequest } from '../../ops/base/request.ts';
 import { MOVE_RECORD_XID } from '../../zab/move-record.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import type { CommitSink } from '../../zab/zab-host.ts';

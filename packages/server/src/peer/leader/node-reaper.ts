@@ -6,7 +6,7 @@
  */
 
 import { type Id, JuteWriter, OpCode } from '@zabra/protocol';
-import { CurrentRequest, type OpRequest } from '../../ops/request.ts';
+import { CurrentRequest, type OpRequest } from '../../ops/base/request.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
 import type { ReaperConfig } from '../api/reaper-config.ts';
 import type { ServerContext } from '../context/server-context.ts';

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ErrorCode, JuteReader, JuteWriter, OpCode } from '@zabra/protocol';
-import type { OpRequest } from '../../ops/request.ts';
+import type { OpRequest } from '../../ops/base/request.ts';
 import type { Learner } from '../../zab/learner/learner.ts';
 import type { ClientConnection } from '../clients/client-connection.ts';
 import { ClientSession, PendingRequest } from '../clients/client-connection.ts';

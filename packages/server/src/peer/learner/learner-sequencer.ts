@@ -8,8 +8,8 @@
 
 import { JuteReader, JuteWriter, OpCode, RingQueue } from '@zabra/protocol';
 import { txnType } from '../../log/log-entry.ts';
-import type { ApplyResult } from '../../ops/apply-result.ts';
-import type { OpRequest } from '../../ops/request.ts';
+import type { ApplyResult } from '../../ops/base/apply-result.ts';
+import type { OpRequest } from '../../ops/base/request.ts';
 import { Since } from '../../zab/declaration.ts';
 import type { Learner } from '../../zab/learner/learner.ts';
 import { isOfSession } from '../../zab/learner/learner-traffic.ts';

@@ -12,7 +12,7 @@ import {
   QuorumAuthStatus,
   readQuorumAuthPacket,
 } from '@zabra/protocol';
-import type { DigestMd5 } from '../../ops/digest-md5.ts';
+import type { DigestMd5 } from '../../ops/identity/digest-md5.ts';
 
 /** `more`: more bytes are needed; `passed`: the exchange is complete; otherwise a refusal. */
 export type Verdict = 'more' | 'passed' | { readonly refusal: string };

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { OpCode, utf8Encode } from '@zabra/protocol';
-import { NO_SCHEMES } from '../../ops/auth.ts';
+import { NO_SCHEMES } from '../../ops/identity/auth.ts';
 import { NO_AUTHENTICATION } from '../api/authentication-config.ts';
 import type { FixtureClient } from '../fixture-client.test-kit.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';

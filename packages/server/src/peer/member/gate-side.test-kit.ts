@@ -11,7 +11,7 @@ import {
   JuteWriter as Writer,
   writeInit,
 } from '@zabra/protocol';
-import { SaslUsers } from '../../ops/sasl-users.ts';
+import { SaslUsers } from '../../ops/identity/sasl-users.ts';
 import type { Packet } from '../../zab/packet.ts';
 import type { ElectionLink } from '../../zab/zab-host.ts';
 import type { QuorumAuthConfig } from '../api/quorum-auth-config.ts';

@@ -17,7 +17,7 @@ import {
   writeQuorumAuthPacket,
   writeQuorumPacket,
 } from '@zabra/protocol';
-import { SaslUsers } from '../../ops/sasl-users.ts';
+import { SaslUsers } from '../../ops/identity/sasl-users.ts';
 import type { Output } from '../api/ready.ts';
 import { AUTH, GateSide, INIT, pump, SYNC_LIMIT_MS, taken, written } from './gate-side.test-kit.ts';
 

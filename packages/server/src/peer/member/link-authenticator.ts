@@ -15,7 +15,7 @@ import {
   readInit,
   writeQuorumAuthPacket,
 } from '@zabra/protocol';
-import { DigestMd5, QUORUM_SERVICE } from '../../ops/digest-md5.ts';
+import { DigestMd5, QUORUM_SERVICE } from '../../ops/identity/digest-md5.ts';
 import type { ElectionLink } from '../../zab/zab-host.ts';
 import { memberRefusal } from '../api/member-principals.ts';
 import type { QuorumAuthConfig } from '../api/quorum-auth-config.ts';

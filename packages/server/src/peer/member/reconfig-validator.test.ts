@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { errorName } from '@zabra/protocol';
-import type { ReconfigRequest, ReconfigVerdict } from '../../ops/state-options.ts';
+import type { ReconfigRequest, ReconfigVerdict } from '../../ops/base/state-options.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
 import { Membership } from './membership.ts';

@@ -6,8 +6,8 @@
  */
 
 import { ErrorCode, printable, zxidToHex } from '@zabra/protocol';
-import type { ReconfigCode } from '../../ops/reconfig.ts';
-import type { ReconfigRequest, ReconfigVerdict } from '../../ops/state-options.ts';
+import type { ReconfigCode } from '../../ops/writes/reconfig.ts';
+import type { ReconfigRequest, ReconfigVerdict } from '../../ops/base/state-options.ts';
 import type { EnsembleConfig, Member } from '../../zab/ensemble-config.ts';
 import {
   type ConfigEntry,

@@ -6,7 +6,7 @@
  */
 
 import { isSameHost } from '@zabra/protocol';
-import { ALLOWANCE_PART, OBJECT_BYTES, PATIENCE_MS } from '../../ops/tuning.ts';
+import { ALLOWANCE_PART, OBJECT_BYTES, PATIENCE_MS } from '../../ops/base/tuning.ts';
 import { isRefused, Level, type Levels, PRESSURE } from './pressure.ts';
 
 /** A client's IPv6 address arrives in Java's long form. */

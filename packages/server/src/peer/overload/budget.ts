@@ -19,7 +19,7 @@ import {
   KEPT_SMALL_PART,
   OPERATION_PART,
   RESERVE_PART,
-} from '../../ops/tuning.ts';
+} from '../../ops/base/tuning.ts';
 
 export const BUFFER_ACCOUNTS = ['input', 'output', 'replication', 'snapshot'] as const;
 

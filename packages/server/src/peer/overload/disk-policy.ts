@@ -13,7 +13,7 @@ import {
   DISK_RESERVE_PART,
   KEPT_SNAPSHOTS,
   LOG_SPARE_BYTES,
-} from '../../ops/tuning.ts';
+} from '../../ops/base/tuning.ts';
 import { Level, levelOf, mibText } from './pressure.ts';
 
 export interface DiskSpace {

@@ -5,8 +5,8 @@
 
 import type { DiskReader } from '../../log/disk.ts';
 import { surveyDirectories } from '../../log/survey.ts';
-import type { Database } from '../../ops/database.ts';
-import { KEPT_SNAPSHOTS, MEASURE_MS, PATIENCE_MS, REPEAT_MS } from '../../ops/tuning.ts';
+import type { Database } from '../../ops/context/database.ts';
+import { KEPT_SNAPSHOTS, MEASURE_MS, PATIENCE_MS, REPEAT_MS } from '../../ops/base/tuning.ts';
 import * as policy from './disk-policy.ts';
 import { Level } from './pressure.ts';
 

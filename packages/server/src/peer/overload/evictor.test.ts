@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { GRACE_MS, PATIENCE_MS } from '../../ops/tuning.ts';
+import { GRACE_MS, PATIENCE_MS } from '../../ops/base/tuning.ts';
 import { Wait } from '../clients/client-connection.ts';
 import type { FixtureClient } from '../fixture-client.test-kit.ts';
 import { create, MIB, OverloadFixture } from './overload-fixture.test-kit.ts';

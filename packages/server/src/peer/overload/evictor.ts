@@ -3,7 +3,7 @@
  * with the largest charge goes first. Light clients have no charge, so they are never chosen.
  */
 
-import { BLAME_FACTOR, GRACE_MS, LIGHT_BYTES, PATIENCE_MS } from '../../ops/tuning.ts';
+import { BLAME_FACTOR, GRACE_MS, LIGHT_BYTES, PATIENCE_MS } from '../../ops/base/tuning.ts';
 import type { Holder } from './holder.ts';
 import type { Ledger } from './ledger.ts';
 import { mibText, type OverloadLog } from './pressure.ts';

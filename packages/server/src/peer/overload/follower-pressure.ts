@@ -7,7 +7,7 @@
  */
 
 import { Demand, OUT_OF_MEMORY } from '../../ops/demand.ts';
-import { MEASURE_MS, MEASURE_PART, READ_BYTES } from '../../ops/tuning.ts';
+import { MEASURE_MS, MEASURE_PART, READ_BYTES } from '../../ops/base/tuning.ts';
 import type { Overload } from './overload.ts';
 import { Level } from './pressure.ts';
 

@@ -8,7 +8,7 @@
  */
 
 import { Demand, OUT_OF_MEMORY } from '../../ops/demand.ts';
-import { GRACE_MS, REPEAT_MS } from '../../ops/tuning.ts';
+import { GRACE_MS, REPEAT_MS } from '../../ops/base/tuning.ts';
 import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';
 import { hasQuorumOfAll, type QuorumVerifier } from '../../zab/quorum-verifier.ts';
 import type { Overload } from './overload.ts';

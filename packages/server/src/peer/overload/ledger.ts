@@ -6,9 +6,9 @@
  * charge. `measure` reads the data and the watches, and `settle` reads one connection.
  */
 
-import { aclBytesOf, type Database } from '../../ops/database.ts';
+import { aclBytesOf, type Database } from '../../ops/context/database.ts';
 import { closingBytesOf } from '../../ops/demand.ts';
-import * as Tuning from '../../ops/tuning.ts';
+import * as Tuning from '../../ops/base/tuning.ts';
 import { type Caps, capsOf, type MemoryLimit } from './budget.ts';
 import type { Holder } from './holder.ts';
 import { Level, levelOf, mibText } from './pressure.ts';

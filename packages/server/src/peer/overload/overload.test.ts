@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CreateMode, OpCode } from '@zabra/protocol';
-import { RESERVE_EPHEMERALS } from '../../ops/tuning.ts';
+import { RESERVE_EPHEMERALS } from '../../ops/base/tuning.ts';
 import { capacityOf } from './budget.ts';
 import { type DiskFacts, type DiskVerdict, judgeDisk } from './disk-policy.ts';
 import {

@@ -4,9 +4,9 @@
  */
 
 import type { DiskReader } from '../../log/disk.ts';
-import type { Database } from '../../ops/database.ts';
+import type { Database } from '../../ops/context/database.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
-import * as Tuning from '../../ops/tuning.ts';
+import * as Tuning from '../../ops/base/tuning.ts';
 import type { PeerConfig } from '../api/peer-config.ts';
 import { isLoopback } from './allowance.ts';
 import { describeDisk } from './disk-policy.ts';

@@ -6,7 +6,7 @@
 
 import { OpCode, TXN_HEADER_BYTES } from '@zabra/protocol';
 import { txnType } from '../../log/log-entry.ts';
-import { ACL_ENTRY_BYTES, BLOCK_FACTOR, ZNODE_BYTES } from '../../ops/tuning.ts';
+import { ACL_ENTRY_BYTES, BLOCK_FACTOR, ZNODE_BYTES } from '../../ops/base/tuning.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 
 export function costOf({ buffer, start, end }: Proposal): number {

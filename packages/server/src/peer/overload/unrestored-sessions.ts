@@ -6,7 +6,7 @@
  */
 
 import { int64Hex } from '@zabra/protocol';
-import { REPEAT_MS } from '../../ops/tuning.ts';
+import { REPEAT_MS } from '../../ops/base/tuning.ts';
 
 export class UnrestoredSessions {
   /** The first and last refusal time of each session, ordered by the last refusal. */

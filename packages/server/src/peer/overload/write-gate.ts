@@ -5,13 +5,13 @@
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';
-import type { Database } from '../../ops/database.ts';
+import type { Database } from '../../ops/context/database.ts';
 import { Demand, demandOf } from '../../ops/demand.ts';
 import { DryRun } from '../../ops/dry-run.ts';
-import type { PendingChanges } from '../../ops/pending-changes.ts';
+import type { PendingChanges } from '../../ops/base/pending-changes.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
-import type { OpRequest } from '../../ops/request.ts';
-import { PATIENCE_MS } from '../../ops/tuning.ts';
+import type { OpRequest } from '../../ops/base/request.ts';
+import { PATIENCE_MS } from '../../ops/base/tuning.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import { Allowance } from './allowance.ts';
 import type { DiskWatch } from './disk-watch.ts';

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { makeZxid, PacketType, writeAckEpochData } from '@zabra/protocol';
-import { LONG_TURN_WORK } from '../../ops/bulk-work.ts';
+import { LONG_TURN_WORK } from '../../ops/base/bulk-work.ts';
 import { decodeBeat } from '../../zab/heartbeat.ts';
 import { encodeLearnerInfo } from '../../zab/learner-info.ts';
 import { ANNOUNCEMENT_MS } from '../../zab/member-pace.ts';

@@ -7,7 +7,7 @@
  */
 
 import { formatHostPort, type Id, opName, printable } from '@zabra/protocol';
-import type { AuthProviders } from '../../ops/auth.ts';
+import type { AuthProviders } from '../../ops/identity/auth.ts';
 import type { ActivityWindow, Sample } from '../context/activity.ts';
 
 /** A table has this many top rows by request count, and as many by bytes. */

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { int64Decimal } from '@zabra/protocol';
-import { DigestLog } from '../../ops/digest-log.ts';
+import { DigestLog } from '../../ops/base/digest-log.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
 import { javaDouble } from './four-letter-words.ts';
 import {

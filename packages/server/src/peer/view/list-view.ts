@@ -3,8 +3,8 @@
  * words.
  */
 
-import type { AuthProviders } from '../../ops/auth.ts';
-import type { DigestLog } from '../../ops/digest-log.ts';
+import type { AuthProviders } from '../../ops/identity/auth.ts';
+import type { DigestLog } from '../../ops/base/digest-log.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
 import type { SessionTable } from '../../tree/session-table.ts';
 import type { WatchReport } from '../../tree/watch-report.ts';

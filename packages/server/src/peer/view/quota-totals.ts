@@ -7,8 +7,8 @@
  */
 
 import { printable } from '@zabra/protocol';
-import { QUOTA_NONE } from '../../ops/quota-text.ts';
-import type { QuotaUsage } from '../../ops/quota-usage.ts';
+import { QUOTA_NONE } from '../../ops/quota/quota-text.ts';
+import type { QuotaUsage } from '../../ops/quota/quota-usage.ts';
 import { NAMESPACES_MAX } from '../context/namespace-bytes.ts';
 import { NAMESPACE_LENGTH_MAX } from '../context/text-limits.ts';
 

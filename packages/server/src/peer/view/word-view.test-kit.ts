@@ -4,7 +4,7 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { DigestLog } from '../../ops/digest-log.ts';
+import { DigestLog } from '../../ops/base/digest-log.ts';
 import { DataTree } from '../../tree/data-tree.ts';
 import { SessionTable } from '../../tree/session-table.ts';
 import { WatchTable } from '../../tree/watch-table.ts';

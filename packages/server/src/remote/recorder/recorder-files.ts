@@ -11,7 +11,7 @@ import { readBase } from '../../host/config-parts.ts';
 import { makePrivateDirectory, PRIVATE_FILE } from '../../host/new-file.ts';
 import { serverLine, zooCfgText } from '../../host/server-files.ts';
 import { nodeHashes } from '../../io/hashes.ts';
-import { digestIdentity } from '../../ops/digest-provider.ts';
+import { digestIdentity } from '../../ops/identity/digest-provider.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import { formatEnsembleText } from '../../zab/ensemble-text.ts';
 

@@ -3,7 +3,7 @@
  * from the connections, the tree and the files themselves, not from the server's ledger.
  */
 
-import { CONNECTION_BYTES, TLS_BYTES } from '../../ops/tuning.ts';
+import { CONNECTION_BYTES, TLS_BYTES } from '../../ops/base/tuning.ts';
 import type { ClientConnection } from '../../peer/clients/client-connection.ts';
 import type { Peer } from '../../peer/peer.ts';
 import { expectThat } from '../checkers/violation.ts';

@@ -4,7 +4,7 @@
  * defaults.
  */
 
-import { SaslUsers } from '../../ops/sasl-users.ts';
+import { SaslUsers } from '../../ops/identity/sasl-users.ts';
 import { NO_AUTHENTICATION } from '../../peer/api/authentication-config.ts';
 import type { PeerConfig } from '../../peer/api/peer-config.ts';
 import type { QuorumAuthConfig } from '../../peer/api/quorum-auth-config.ts';

@@ -10,7 +10,7 @@ import { ConfigValues } from '../../../config/config-values.ts';
 import { type FlagVariables, propertiesOf, serverFlags } from '../../../config/jvm-flags.ts';
 import { parseProperties } from '../../../config/properties-file.ts';
 import { nodeHashes } from '../../../io/hashes.ts';
-import { digestIdentity } from '../../../ops/digest-provider.ts';
+import { digestIdentity } from '../../../ops/identity/digest-provider.ts';
 
 /**
  * The `digest` credentials of the user `super`, or null without a password. The password comes from
