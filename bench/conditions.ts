@@ -1,4 +1,4 @@
-/** The conditions that a benchmark imposes equally on every system: slow syncs, TLS and distance. */
+/** The conditions that a benchmark imposes on every system: slow syncs, TLS and distance. */
 
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';

@@ -21,7 +21,7 @@ export class Distance {
     execFileSync('cc', ['-O2', '-pthread', '-o', this.#program, join(ROOT, 'bench/delay-line.c')]);
   }
 
-  /** Returns ports that lead to the given ones after the delay. They last as long as this process. */
+  /** Returns ports that lead to the given ones after the delay, until this process ends. */
   async delay(ports: readonly number[]): Promise<number[]> {
     const delayed = await freePorts(ports.length);
     const words = [this.#roundTripMs * 500, ...ports.flatMap((port, at) => [delayed[at], port])];

@@ -19,6 +19,8 @@ import { type AdminWorld, answerCommand, type Parameters } from './view/admin-co
 import { type Json, Monitored } from './view/json-text.ts';
 import type { PeerView } from './view/peer-view.ts';
 
+type Server = Pick<ServerContext, 'config' | 'log' | 'prng' | 'state' | 'stats'>;
+
 /** The caller: the credentials that it presents, and what is known about its connection. */
 export interface Asker {
   readonly host: string;
@@ -45,17 +47,12 @@ interface Restorer {
 }
 
 export class AdminAdapter {
-  readonly #server: ServerContext;
+  readonly #server: Server;
   readonly #view: PeerView;
   readonly #snapshots: SnapshotKeeper;
   readonly #restorer: Restorer;
 
-  constructor(
-    server: ServerContext,
-    view: PeerView,
-    snapshots: SnapshotKeeper,
-    restorer: Restorer,
-  ) {
+  constructor(server: Server, view: PeerView, snapshots: SnapshotKeeper, restorer: Restorer) {
     this.#restorer = restorer;
     this.#server = server;
     this.#view = view;

@@ -10,6 +10,8 @@ import type { Clients } from './clients/clients.ts';
 import type { ServerContext } from './context/server-context.ts';
 import type { EnsembleMember } from './roles/ensemble-member.ts';
 
+type Server = Pick<ServerContext, 'config' | 'nowMs' | 'ready'>;
+
 /** How long the leadership transfer may take, until this server follows the new leader. */
 const HAND_OVER_MS_MAX = 2500;
 /** How long to wait for a client that does not read its replies. */
@@ -18,7 +20,7 @@ const READER_MS_MAX = 1000;
 const STANDALONE_MS_MAX = 10_000;
 
 export class GracefulShutdown {
-  readonly #server: ServerContext;
+  readonly #server: Server;
   readonly #clients: Clients;
   readonly #member: EnsembleMember | null;
   readonly #then: () => void;
@@ -26,12 +28,7 @@ export class GracefulShutdown {
   #sinceMs = 0;
 
   /** `then` is called once, when nobody depends on this server any more. */
-  constructor(
-    server: ServerContext,
-    clients: Clients,
-    member: EnsembleMember | null,
-    then: () => void,
-  ) {
+  constructor(server: Server, clients: Clients, member: EnsembleMember | null, then: () => void) {
     this.#server = server;
     this.#clients = clients;
     this.#member = member;

@@ -7,6 +7,21 @@ import { counterOf, epochOf } from '@zabra/protocol';
 import type { ServerContext } from './context/server-context.ts';
 import { Level } from './overload/pressure.ts';
 
+type Server = Pick<
+  ServerContext,
+  | 'config'
+  | 'disk'
+  | 'isLoading'
+  | 'log'
+  | 'nowMs'
+  | 'overload'
+  | 'ready'
+  | 'startSnapshot'
+  | 'state'
+  | 'stats'
+  | 'stepWork'
+>;
+
 /** Bytes of a snapshot written in one turn. */
 const SLICE_BYTES = 128 * 1024;
 /** The retry delay after a failed snapshot doubles from the minimum to the maximum. */
@@ -23,7 +38,7 @@ interface Wish {
 }
 
 export class SnapshotKeeper {
-  readonly #server: ServerContext;
+  readonly #server: Server;
   #purgeAtMs: number;
   #wishes: readonly Wish[] = [];
   #retryAtMs = 0;
@@ -34,7 +49,7 @@ export class SnapshotKeeper {
   /** The newest snapshot at the last purge. */
   #purgedZxid = -1;
 
-  constructor(server: ServerContext) {
+  constructor(server: Server) {
     this.#server = server;
     this.#purgeAtMs = server.nowMs();
   }

@@ -24,6 +24,8 @@ import type { ServerContext } from '../context/server-context.ts';
 import { REPEATED_USER_LENGTH_MAX, VALUE_LENGTH_MAX } from '../context/text-limits.ts';
 import type { PendingRequest } from './client-connection.ts';
 
+type Server = Pick<ServerContext, 'config' | 'isLoading' | 'logWhole' | 'state'>;
+
 export const AUDIT_SOURCE = 'Slf4jAuditLogger';
 
 /** Indexed by the flags of a create. */
@@ -71,12 +73,12 @@ export class AuditLog {
   readonly isOn: boolean;
   /** True while transactions may still be discarded. Their lines are buffered until `confirm`. */
   isTentative = false;
-  readonly #server: ServerContext;
+  readonly #server: Server;
   readonly #reader: JuteReader;
   readonly #inFlight = new Set<PendingRequest>();
   readonly #unconfirmed: [Entry, Outcome][] = [];
 
-  constructor(server: ServerContext) {
+  constructor(server: Server) {
     this.isOn = server.config.auditEnabled;
     this.#server = server;
     this.#reader = new JuteReader(server.config.juteMaxBufferBytes);

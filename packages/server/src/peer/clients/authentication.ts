@@ -23,6 +23,8 @@ import type { ServerContext } from '../context/server-context.ts';
 import { SCHEME_LENGTH_MAX } from '../context/text-limits.ts';
 import type { ClientConnection } from './client-connection.ts';
 
+type Server = Pick<ServerContext, 'config' | 'hashes' | 'log' | 'nowMs' | 'state' | 'stats'>;
+
 export interface SaslAnswer {
   /** If not OK, the connection closes after the reply. */
   readonly code: PeerCode;
@@ -43,12 +45,12 @@ const ACL_ENTRY_BYTES = 18;
 const CREATE_BYTES_MIN = 48;
 
 export class Authentication {
-  readonly #server: ServerContext;
+  readonly #server: Server;
   readonly #config: AuthenticationConfig;
   /** When a client that expected another ensemble was last logged. */
   #lastElsewhereMs: number = -ELSEWHERE_LOG_INTERVAL_MS;
 
-  constructor(server: ServerContext) {
+  constructor(server: Server) {
     this.#server = server;
     this.#config = server.config.authentication;
   }

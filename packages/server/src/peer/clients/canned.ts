@@ -11,14 +11,16 @@ import type { OpRequest } from '../../ops/base/request.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import { type ClientConnection, PendingRequest } from './client-connection.ts';
 
+type Server = Pick<ServerContext, 'nowMs' | 'state'>;
+
 export const NO_BODY = new Uint8Array(0);
 /** The zxid of auth and sasl replies, which have no transaction. */
 export const ZXID_OF_AUTH = 0;
 
 export class CannedReplies {
-  readonly #server: ServerContext;
+  readonly #server: Server;
 
-  constructor(server: ServerContext) {
+  constructor(server: Server) {
     this.#server = server;
   }
 

@@ -11,16 +11,18 @@ import { formatHostPort, isSamePlace } from '@zabra/protocol';
 import type { ClientAddress } from '../../zab/ensemble-config.ts';
 import type { ServerContext } from '../context/server-context.ts';
 
+type Server = Pick<ServerContext, 'config' | 'log' | 'nowMs' | 'ready'>;
+
 const RETRY_MS = 1000;
 
 export class ClientListener {
-  readonly #server: ServerContext;
+  readonly #server: Server;
   #address: ClientAddress;
   #hasMoved = false;
   /** -1 while no retry is due. */
   #retryAtMs = -1;
 
-  constructor(server: ServerContext) {
+  constructor(server: Server) {
     this.#server = server;
     this.#address = server.config.clientAddress;
   }

@@ -8,15 +8,17 @@
 import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection } from './client-connection.ts';
 
+type Server = Pick<ServerContext, 'config' | 'ready'>;
+
 const SOURCE = 'NIOServerCnxn';
 
 export class ConnectionLog {
-  readonly #server: ServerContext;
+  readonly #server: Server;
   readonly #isOn: boolean;
   readonly #factoryThread: string;
   #closedCount = 0;
 
-  constructor(server: ServerContext) {
+  constructor(server: Server) {
     const { connectionLog, clientAddress } = server.config;
     const { host: address, port } = clientAddress;
     this.#server = server;

@@ -18,18 +18,20 @@ import type { ServerContext } from '../context/server-context.ts';
 import { SessionTracker } from './session-tracker.ts';
 import type { WriteSequencer } from './write-sequencer.ts';
 
+type Server = Pick<ServerContext, 'config' | 'log' | 'nowMs' | 'pace' | 'state' | 'stats'>;
+
 const TIMEOUT_BYTES = 4;
 const NO_IDENTITIES: readonly Id[] = [];
 
 export class LocalSessions {
   /** Whether new sessions are local. */
   readonly isEnabled: boolean;
-  readonly #server: ServerContext;
+  readonly #server: Server;
   readonly #tracker: SessionTracker;
   readonly #creation = new CurrentRequest();
   readonly #timeoutBody = new Uint8Array(TIMEOUT_BYTES);
 
-  constructor(server: ServerContext) {
+  constructor(server: Server) {
     const { localSessionsEnabled, ensemble, tickTimeMs } = server.config;
     // A standalone server has no use for local sessions.
     this.isEnabled = localSessionsEnabled && ensemble !== null;

@@ -13,17 +13,19 @@ import type { ClientConnection, PendingRequest } from './client-connection.ts';
 import type { Clients } from './clients.ts';
 import type { WriteSequencer } from './write-sequencer.ts';
 
+type Server = Pick<ServerContext, 'config' | 'log' | 'nowMs'>;
+
 /** How long clients that connect as the mode ends may wait for the next role. */
 const ROLE_WAIT_MS = 500;
 
 export class ReadOnlyService {
-  readonly #server: ServerContext;
+  readonly #server: Server;
   readonly #clients: Clients;
   #isServing = false;
   /** When the mode starts; -1 outside an election or if the mode is disabled. */
   #openAtMs = -1;
 
-  constructor(server: ServerContext, clients: Clients) {
+  constructor(server: Server, clients: Clients) {
     this.#server = server;
     this.#clients = clients;
   }

@@ -19,6 +19,8 @@ import {
 } from './client-connection.ts';
 import type { Scheduler } from './scheduler.ts';
 
+type Server = Pick<ServerContext, 'nowMs' | 'overload' | 'state' | 'stats'>;
+
 /** Read operations whose request body starts with a path. */
 const READS_OF_PATHS: ReadonlySet<number> = new Set([
   OpCode.getData,
@@ -31,13 +33,13 @@ const READS_OF_PATHS: ReadonlySet<number> = new Set([
 const PATH_BYTES_MIN = 8;
 
 export class Replies {
-  readonly #server: ServerContext;
+  readonly #server: Server;
   readonly #admission: Admission;
   readonly #scheduler: Scheduler;
   /** Buffers a reply body when watch events may have to precede its frame. */
   readonly #aside = new JuteWriter(256);
 
-  constructor(server: ServerContext, admission: Admission, scheduler: Scheduler) {
+  constructor(server: Server, admission: Admission, scheduler: Scheduler) {
     this.#server = server;
     this.#admission = admission;
     this.#scheduler = scheduler;

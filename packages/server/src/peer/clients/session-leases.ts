@@ -18,11 +18,13 @@ import type { ClientConnection, ClientSession } from './client-connection.ts';
 import type { ClientConnections } from './client-connections.ts';
 import type { LocalSessions } from './local-sessions.ts';
 
+type Server = Pick<ServerContext, 'exactNowMs' | 'log' | 'nowMs' | 'ready' | 'state'>;
+
 const ANSWER_PART = 1 / 4;
 const CLOSE_PART = 2 / 3;
 
 export class SessionLeases {
-  readonly #server: ServerContext;
+  readonly #server: Server;
   readonly #connections: ClientConnections;
   readonly #locals: LocalSessions;
   readonly #withheld = new Set<ClientConnection>();
@@ -32,7 +34,7 @@ export class SessionLeases {
   #lapseMs: number = Number.POSITIVE_INFINITY;
   #idleMs: number = Number.POSITIVE_INFINITY;
 
-  constructor(server: ServerContext, connections: ClientConnections, locals: LocalSessions) {
+  constructor(server: Server, connections: ClientConnections, locals: LocalSessions) {
     this.#locals = locals;
     this.#server = server;
     this.#connections = connections;

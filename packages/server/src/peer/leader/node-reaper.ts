@@ -11,6 +11,8 @@ import type { DataTree } from '../../tree/data-tree.ts';
 import type { ReaperConfig } from '../api/reaper-config.ts';
 import type { ServerContext } from '../context/server-context.ts';
 
+type Server = Pick<ServerContext, 'config' | 'log' | 'nowMs' | 'state' | 'stats' | 'wallMs'>;
+
 /** Znodes examined per turn, which takes less than a millisecond. */
 const LOOKS_PER_TURN = 10_000;
 /** Maximum deletions in one turn, even when catching up. */
@@ -25,7 +27,7 @@ const TTL_HI_MASK = 0xff;
 const UINT32_SPAN = 0x100000000;
 
 export class NodeReaper {
-  readonly #server: ServerContext;
+  readonly #server: Server;
   readonly #config: ReaperConfig;
   readonly #order: (request: OpRequest) => void;
   readonly #body = new JuteWriter(256);
@@ -42,7 +44,7 @@ export class NodeReaper {
   #ttlsDeleted = 0;
 
   /** `order` turns the request into a transaction, or does nothing after the term has ended. */
-  constructor(server: ServerContext, order: (request: OpRequest) => void) {
+  constructor(server: Server, order: (request: OpRequest) => void) {
     this.#server = server;
     this.#config = server.config.reaper;
     this.#order = order;

@@ -33,6 +33,8 @@ import type {
 import type { ServerContext } from '../context/server-context.ts';
 import { keyOf, type ObserverSessions } from './observer-sessions.ts';
 
+type Server = Pick<ServerContext, 'apply'>;
+
 /** A session that moves to one of our observers. */
 interface ObserverRevalidation extends SessionId {
   readonly answer: (valid: boolean) => void;
@@ -47,7 +49,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
   readonly sessionTracker = null;
   /** Sessions of our observers' clients; null unless this server serves observers. */
   observers: ObserverSessions | null = null;
-  readonly #server: ServerContext;
+  readonly #server: Server;
   readonly #client: OrderClient;
   readonly #learner: Learner;
   readonly #forwarded = new RingQueue<PendingRequest>();
@@ -68,7 +70,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
   readonly #hasLease: boolean;
 
   /** `leaderVersion` is 0 for an Apache leader, which never transfers leadership. */
-  constructor(server: ServerContext, client: OrderClient, learner: Learner, leaderVersion: number) {
+  constructor(server: Server, client: OrderClient, learner: Learner, leaderVersion: number) {
     this.keepsBodies = leaderVersion > 0;
     this.claimsKept = leaderVersion >= Since.KEPT_SESSIONS;
     this.#hasLease = leaderVersion >= Since.LEASES;

@@ -14,6 +14,8 @@ import type { ServerContext } from '../context/server-context.ts';
 import type { Membership } from './membership.ts';
 import type { QuorumLink } from './peer-links.ts';
 
+type Server = Pick<ServerContext, 'config' | 'log' | 'nowMs' | 'ready'>;
+
 /** The limit on waiting links. Above it, the oldest is closed. */
 const WAITING_MAX = 64;
 /** How long until a port that could not be opened is tried again. */
@@ -25,7 +27,7 @@ const RETRY_MS = 1000;
 const WAIT_MS_MAX = 1000;
 
 export class QuorumListener {
-  readonly #server: ServerContext;
+  readonly #server: Server;
   readonly #membership: Membership;
   /** The addresses of the port; empty while it is closed. */
   #addresses: readonly HostPort[] = [];
@@ -39,7 +41,7 @@ export class QuorumListener {
   /** The failure that was logged last. */
   #told = '';
 
-  constructor(server: ServerContext, membership: Membership) {
+  constructor(server: Server, membership: Membership) {
     this.#server = server;
     this.#membership = membership;
   }

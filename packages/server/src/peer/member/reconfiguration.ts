@@ -18,6 +18,8 @@ import type { ServerContext } from '../context/server-context.ts';
 import { isSameMembership, type Membership } from './membership.ts';
 import { shownConfig, shownVersion } from './shown-config.ts';
 
+type Server = Pick<ServerContext, 'config' | 'disk' | 'log' | 'ready' | 'state' | 'wallMs'>;
+
 /** The owner of the ports and connections that depend on the membership. */
 export interface ReconfigurationOwner {
   /** Members were added to or removed from either configuration. */
@@ -37,7 +39,7 @@ export class Reconfiguration {
   readonly membership: Membership;
   /** Set before anything changes. */
   owner: ReconfigurationOwner | null = null;
-  readonly #server: ServerContext;
+  readonly #server: Server;
   #lastToken = 0;
   /** The kind of each store request in flight, by token. */
   readonly #storing = new Map<number, StoreConfig['kind']>();
@@ -46,7 +48,7 @@ export class Reconfiguration {
   /** The version of the last proposal that was binding (see `ProposedConfig`); -1 for none. */
   #bindingVersion = -1;
 
-  constructor(server: ServerContext, membership: Membership) {
+  constructor(server: Server, membership: Membership) {
     this.membership = membership;
     this.#server = server;
     const { proposedEnsemble } = server.config;

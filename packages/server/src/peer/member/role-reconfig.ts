@@ -22,12 +22,14 @@ import type { Membership } from './membership.ts';
 import type { Reconfiguration } from './reconfiguration.ts';
 import { shownConfig } from './shown-config.ts';
 
+type Server = Pick<ServerContext, 'disk' | 'log' | 'state'>;
+
 /** Offsets of a transaction's type field and of its body. */
 const TYPE_OFFSET = 28;
 const BODY_OFFSET = 32;
 
 export class RoleReconfig implements ReconfigHost {
-  readonly #server: ServerContext;
+  readonly #server: Server;
   readonly #reconfiguration: Reconfiguration;
   readonly #leaderSid: number;
   readonly #reader = new JuteReader();
@@ -37,7 +39,7 @@ export class RoleReconfig implements ReconfigHost {
   #epoch = -1;
 
   /** `leaderSid` is our own when we lead. */
-  constructor(server: ServerContext, reconfiguration: Reconfiguration, leaderSid: number) {
+  constructor(server: Server, reconfiguration: Reconfiguration, leaderSid: number) {
     this.#server = server;
     this.#reconfiguration = reconfiguration;
     this.#leaderSid = leaderSid;

@@ -21,7 +21,10 @@ export class LoneRestore {
     return this.#attemptCount >= ATTEMPTS_MIN ? RETRY_MS : 0;
   }
 
-  onElected(server: ServerContext, { leader, peerEpoch }: Vote): void {
+  onElected(
+    server: Pick<ServerContext, 'config' | 'disk' | 'log' | 'nowMs'>,
+    { leader, peerEpoch }: Vote,
+  ): void {
     const { currentEpoch } = server.disk;
     const isAlone = leader !== server.config.sid && currentEpoch - peerEpoch >= EPOCH_LEAP / 2;
     this.#attemptCount = isAlone ? this.#attemptCount + 1 : 0;

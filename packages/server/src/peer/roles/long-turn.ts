@@ -8,7 +8,10 @@
 import type { ServerContext } from '../context/server-context.ts';
 import type { Leading } from '../leader/leading.ts';
 
-export function announceLongTurn(server: ServerContext, leading: Leading | null): void {
+export function announceLongTurn(
+  server: Pick<ServerContext, 'config' | 'pace' | 'ready'>,
+  leading: Leading | null,
+): void {
   const { syncLimitTicks, tickTimeMs } = server.config;
   if (leading === null || !server.pace.onLongTurn(syncLimitTicks * tickTimeMs)) return;
   leading.leader.pingNow();

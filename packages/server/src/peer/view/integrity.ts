@@ -7,14 +7,16 @@ import { zxidToHex } from '@zabra/protocol';
 import { listAside } from '../../log/set-aside.ts';
 import type { ServerContext } from '../context/server-context.ts';
 
+type Server = Pick<ServerContext, 'config' | 'disk' | 'nowMs' | 'reader' | 'state' | 'stats'>;
+
 /** Without autopurge the directories are large, so they are not listed for each request. */
 const LISTING_MS = 60_000;
 
 export class IntegrityView {
-  readonly #server: ServerContext;
+  readonly #server: Server;
   #aside = { bytes: 0, repairCount: -1, untilMs: 0 };
 
-  constructor(server: ServerContext) {
+  constructor(server: Server) {
     this.#server = server;
   }
 

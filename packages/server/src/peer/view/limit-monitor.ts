@@ -19,6 +19,8 @@ import {
 } from './parent-limits.ts';
 import { addTo, namespaceOf, type QuotaTotals, quotaTotals } from './quota-totals.ts';
 
+type Server = Pick<ServerContext, 'clock' | 'config' | 'isLoading' | 'log' | 'nowMs' | 'state'>;
+
 const CHECK_INTERVAL_MS = 1000;
 const WRITE_LOG_INTERVAL_MS = 60_000;
 const STATE_LOG_INTERVAL_MS = 3_600_000;
@@ -34,7 +36,7 @@ const LIST_ADVICE =
 export class LimitMonitor {
   /** Writes that a hard quota has refused on this server, by namespace. */
   readonly quotaRefusals = new Map<string, number>();
-  readonly #server: ServerContext;
+  readonly #server: Server;
   /** When each active warning was last logged, by kind and path. */
   readonly #loggedMs = new Map<string, number>();
   #nextCheckMs = 0;
@@ -42,7 +44,7 @@ export class LimitMonitor {
   #totals: { readonly nowMs: number; readonly zxid: number; readonly value: QuotaTotals } | null =
     null;
 
-  constructor(server: ServerContext) {
+  constructor(server: Server) {
     this.#server = server;
     const { database } = server.state;
     const log = new LimitLog(WRITE_LOG_INTERVAL_MS, (message) => this.#warn(message));

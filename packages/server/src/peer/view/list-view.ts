@@ -13,11 +13,13 @@ import type { Clients } from '../clients/clients.ts';
 import type { SessionTracker } from '../clients/session-tracker.ts';
 import type { ServerContext } from '../context/server-context.ts';
 
+type Server = Pick<ServerContext, 'config' | 'nowMs' | 'state' | 'wallMs'>;
+
 export class ListView {
-  readonly #server: ServerContext;
+  readonly #server: Server;
   readonly #clients: Clients;
 
-  constructor(server: ServerContext, clients: Clients) {
+  constructor(server: Server, clients: Clients) {
     this.#server = server;
     this.#clients = clients;
   }
