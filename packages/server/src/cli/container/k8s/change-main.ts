@@ -1,9 +1,7 @@
 /** Implements `zabra k8s leave`, `join`, `scale`, `check` and `backup`, for a running ensemble. */
 
-import { lookup } from 'node:dns/promises';
 import fs from 'node:fs';
 import process from 'node:process';
-import { isDeniedByDns } from '../../../io/net/dns-denial.ts';
 import { Deadline } from '../../../remote/deadline.ts';
 import { EnsembleView, type ViewOptions } from '../../../remote/ensemble-view.ts';
 import { type SessionFlags, wordTlsOf } from '../../../remote/session.ts';
@@ -12,6 +10,7 @@ import { readMemberCount } from './member-count.ts';
 import { type ChangeOptions, join, type LeaveOptions, leave } from './membership-change.ts';
 import { type BackupOptions, backUp } from './pod-backup.ts';
 import { ownLine, type PodFlags, planOf } from './pod-config.ts';
+import { resolves } from './pod-dns.ts';
 import { useLogins } from './pod-logins.ts';
 import { hostOfPod, type ScaleOptions, scale } from './scaling.ts';
 import { adminLogin } from './super-user.ts';
@@ -77,17 +76,6 @@ export function runCheck(flags: CheckFlags): Promise<void> {
     checkValues(flags);
     return runScale({ ...flags, shrinkOnly: true, dryRun: true });
   });
-}
-
-/** Rejects unless DNS gives a definite answer. */
-async function resolves(host: string): Promise<boolean> {
-  try {
-    await lookup(`${host}.`);
-    return true;
-  } catch (error) {
-    if (await isDeniedByDns(`${host}.`)) return false;
-    throw error;
-  }
 }
 
 export function runBackup(flags: BackupFlags): Promise<void> {

@@ -3,9 +3,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type MemberState, type MemberStates } from '../../../remote/ensemble-view.ts';
+import { without } from '../../../remote/membership/config-edits.ts';
+import { checkLeaving, hasQuorumAt, highestZxid } from '../../../remote/membership/quorum-check.ts';
 import type { EnsembleConfig } from '../../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../../zab/ensemble-text.ts';
-import { checkLeaving, haveCaughtUp, highestZxid, leavingMembers } from './leave-plan.ts';
+import { leavingMembers } from './leave-plan.ts';
 
 function configOf(voters: readonly number[], observers: readonly number[] = []): EnsembleConfig {
   const line = (role: string) => (sid: number) => `server.${sid}=h${sid}:1:2:${role};3`;
@@ -102,13 +104,13 @@ describe('checkLeaving', () => {
   });
 });
 
-describe('haveCaughtUp', () => {
+describe('hasQuorumAt', () => {
   it('requires a quorum of the remaining members at the highest zxid', () => {
     const config = configOf([1, 2, 3, 4]);
     const behind = statesOf({ 1: 7, 2: 9, 3: 8, 4: 9 });
     assert.equal(highestZxid(behind), 9);
-    assert.equal(haveCaughtUp(config, 4, behind, 9), false);
-    assert.equal(haveCaughtUp(config, 4, statesOf({ 1: 7, 2: 9, 3: 9, 4: 9 }), 9), true);
-    assert.equal(haveCaughtUp(config, 4, statesOf({ 1: -1, 2: 9, 3: -1, 4: 9 }), 9), false);
+    assert.equal(hasQuorumAt(without(config, 4), behind, 9), false);
+    assert.equal(hasQuorumAt(without(config, 4), statesOf({ 1: 7, 2: 9, 3: 9, 4: 9 }), 9), true);
+    assert.equal(hasQuorumAt(without(config, 4), statesOf({ 1: -1, 2: 9, 3: -1, 4: 9 }), 9), false);
   });
 });

@@ -4,22 +4,15 @@
  * configuration, so an interrupted command can be run again.
  */
 
-import { isZooKeeperError } from '@zabra/client';
 import { zxidToHex } from '@zabra/protocol';
 import type { Deadline } from '../../../remote/deadline.ts';
-import type { ChangingMembers, MemberChange } from '../../../remote/ensemble-view.ts';
-import { type MemberStates } from '../../../remote/ensemble-view.ts';
+import type { ChangingMembers, MemberStates } from '../../../remote/ensemble-view.ts';
 import { hostOf } from '../../../remote/members.ts';
+import { without } from '../../../remote/membership/config-edits.ts';
+import { checkLeaving, hasQuorumAt, highestZxid } from '../../../remote/membership/quorum-check.ts';
+import { attemptChange } from '../../../remote/membership/reconfiguring.ts';
 import type { EnsembleConfig } from '../../../zab/ensemble-config.ts';
-import {
-  checkLeaving,
-  describeMembers,
-  haveCaughtUp,
-  highestZxid,
-  leavingMembers,
-  type SetSize,
-  without,
-} from './leave-plan.ts';
+import { describeMembers, leavingMembers, type SetSize } from './leave-plan.ts';
 
 export interface ChangeOptions {
   /** The time limit of the whole change. */
@@ -35,14 +28,6 @@ export interface LeaveOptions extends ChangeOptions, SetSize {
 
 /** SET-ORDINAL.SERVICE.NAMESPACE.svc */
 const POD_HOST = /^([^.]+)-\d+(?:\.[^.]+\.([^.]+)\.svc)?(?:\.|$)/;
-
-/** Reconfiguration errors that are transient. */
-const PASSING: ReadonlySet<string> = new Set([
-  'RECONFIGINPROGRESS',
-  'NEWCONFIGNOQUORUM',
-  'BADVERSION',
-  'CONNECTIONLOSS',
-]);
 
 /** As `removeSurplus`, and prints the command that removes the pods. */
 export async function leave(view: ChangingMembers, options: LeaveOptions): Promise<void> {
@@ -89,11 +74,15 @@ async function removeOne(
 ): Promise<EnsembleConfig> {
   const zxid = highestZxid(before);
   let states = before;
-  while (!haveCaughtUp(config, sid, states, zxid)) {
+  while (!hasQuorumAt(without(config, sid), states, zxid)) {
     await deadline.pause(`a quorum of the remaining voters to reach 0x${zxidToHex(zxid)}`);
     states = await view.states(config);
   }
-  const next = await attempt(view, { leaving: [String(sid)], version: config.version }, deadline);
+  const next = await attemptChange(
+    view,
+    { leaving: [String(sid)], version: config.version },
+    deadline,
+  );
   if (next.members.every((member) => member.sid !== sid)) {
     say(`Removed server ${sid}; version 0x${zxidToHex(next.version)} is committed`);
   }
@@ -116,22 +105,7 @@ export async function join(
   say(`Adding ${line}`);
   if (dryRun) return;
   while (find(config) === undefined) {
-    config = await attempt(view, { joining: [line], version: config.version }, deadline);
+    config = await attemptChange(view, { joining: [line], version: config.version }, deadline);
   }
   say(`Added server ${id}; version 0x${zxidToHex(config.version)} is committed`);
-}
-
-/** Returns the committed configuration: the new one, or the current one after a transient error. */
-async function attempt(
-  view: ChangingMembers,
-  change: MemberChange,
-  deadline: Deadline,
-): Promise<EnsembleConfig> {
-  try {
-    return await view.reconfigure(change);
-  } catch (error) {
-    if (!isZooKeeperError(error) || !PASSING.has(error.code)) throw error;
-    await deadline.pause(`the leader to accept the change: ${error.message}`);
-    return await view.config();
-  }
 }

@@ -9,9 +9,10 @@
  */
 
 import type { MemberChange } from '../../../remote/ensemble-view.ts';
+import { without } from '../../../remote/membership/config-edits.ts';
 import { type EnsembleConfig, memberOf } from '../../../zab/ensemble-config.ts';
 import { makeVerifier } from '../../../zab/quorum-verifier.ts';
-import { leavingMembers, without } from './leave-plan.ts';
+import { leavingMembers } from './leave-plan.ts';
 import { type SetPlan, voterLine } from './pod-config.ts';
 
 /** `waiting`: the server runs, but is not in sync with a leader. `down`: it does not answer. */
