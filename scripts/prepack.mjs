@@ -1,6 +1,6 @@
 /**
  * Runs before `npm pack` packs a workspace. Builds it from any state of the checkout, and adds the
- * types for older compilers and the license.
+ * types for older compilers, the commit and the license.
  */
 
 import { execFileSync, execSync } from 'node:child_process';
@@ -13,7 +13,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const options = { cwd: root, stdio: ['ignore', 2, 2] };
 if (!existsSync(`${root}/node_modules/esbuild`)) execSync('npm ci', options);
 execSync('npm run --silent build', options);
-for (const script of ['older-types', 'for-jest']) {
+for (const script of ['older-types', 'for-jest', 'stamp-package']) {
   execFileSync(process.execPath, [`scripts/${script}.mjs`, process.cwd()], options);
 }
 copyFileSync(`${root}/LICENSE`, 'LICENSE');

@@ -14,6 +14,8 @@ const ZOOKEEPER_VERSION = '3.9.5';
 
 const HERE = fileURLToPath(import.meta.url);
 const PACKAGE_DIRECTORY = path.resolve(path.dirname(HERE), '../..');
+/** A package has no sources. The repository around it, if any, is another project's. */
+const IS_CHECKOUT = fs.existsSync(path.join(PACKAGE_DIRECTORY, 'src'));
 const REVISION_LENGTH = 40;
 
 /** `3.9.5-zabra.0.4.0-<revision>, built on 2026-11-23 18:55 UTC` */
@@ -37,7 +39,9 @@ interface PackageFile {
 
 function packageFile(): PackageFile {
   const text = fs.readFileSync(path.join(PACKAGE_DIRECTORY, 'package.json'), 'utf8');
-  return JSON.parse(text) as PackageFile;
+  // `npm pack` writes the stamp. A release and an image have these fields in package.json.
+  const stamp = IS_CHECKOUT ? '' : readText(path.join(PACKAGE_DIRECTORY, 'stamp.json'));
+  return { ...JSON.parse(stamp || '{}'), ...JSON.parse(text) } as PackageFile;
 }
 
 /** The revision of the package or of the checkout; zeros if it is unknown. */
@@ -45,7 +49,7 @@ function revision(): string {
   const { gitHead } = packageFile();
   if (gitHead !== undefined) return gitHead;
   const git = path.resolve(PACKAGE_DIRECTORY, '../../.git');
-  const head = readText(path.join(git, 'HEAD'));
+  const head = IS_CHECKOUT ? readText(path.join(git, 'HEAD')) : '';
   const ref = head.startsWith('ref: ') ? head.slice('ref: '.length) : null;
   const found = ref === null ? head : readText(path.join(git, ref)) || packedRef(git, ref);
   return /^[0-9a-f]{40}$/.test(found) ? found : '0'.repeat(REVISION_LENGTH);

@@ -60,7 +60,7 @@ export const FINDING_KINDS = {
   ),
   'FLAGS-FROM-FILE': note(
     'flags were found in an environment file',
-    'start the server with bin/zkServer.sh and the same zoo.cfg path, so that it reads this file',
+    'only zkServer.sh reads this file; for "zabra server", put the flags in SERVER_JVMFLAGS',
   ),
   'FLAGS-OF-PROCESS': warning(
     'the running server has flags that were not found in any file',

@@ -3,8 +3,11 @@
  * redrawn in place. A pipe or a file gets one line per change. All functions are pure.
  */
 
+import { ownCommand } from '../../host/own-command.ts';
 import { columns } from '../terminal/table.ts';
 import { connectString, HOST, type Plan } from './plan.ts';
+
+const SHELL = ownCommand('zkCli.sh', 'shell');
 
 export interface ServerState {
   readonly sid: number;
@@ -62,8 +65,8 @@ export function hints(plan: Plan, states: readonly ServerState[]): string[] {
   const health = plan.servers[0]?.healthPort ?? 0;
   const lines = [
     `any client:       ${connectString(plan)}`,
-    `write something:  bin/zkCli.sh -server ${HOST}:${first} create /hello world`,
-    `read it:          bin/zkCli.sh -server ${HOST}:${second} get -s /hello`,
+    `write something:  ${SHELL} -server ${HOST}:${first} create /hello world`,
+    `read it:          ${SHELL} -server ${HOST}:${second} get -s /hello`,
     `look inside:      curl http://${HOST}:${health}/quorum`,
   ];
   if (leader !== undefined && leader.pid !== null) {

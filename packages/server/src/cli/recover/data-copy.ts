@@ -10,6 +10,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { DataDirectories } from '../../config/data-directories.ts';
 import { makeDirectory, makeDurably, syncPath } from '../../config/make-directory.ts';
+import { ownCommand } from '../../host/own-command.ts';
 import { LOCK_FILE } from '../../io/lock/lock-socket.ts';
 import { parseKeptName } from '../../log/file-names.ts';
 import { isMediaError, TolerantReader } from '../../log/media-errors.ts';
@@ -88,6 +89,7 @@ export function copyKeptHistories({ snap, log }: DataDirectories, to: string): s
     }
   }
   if (made.size === 0) throw new Error(`There is no old data to export in "${snap}"`);
-  const lines = [...made].map((dataDir) => `bin/zabra server 21810 ${dataDir}\n`);
+  const server = ownCommand('zabra server', 'server');
+  const lines = [...made].map((dataDir) => `${server} 21810 ${dataDir}\n`);
   return `To inspect the exported data, start a standalone server on it:\n${lines.join('')}`;
 }

@@ -18,6 +18,7 @@
 
 import { EPOCH_MAX, epochOf, int64Hex, makeZxid, zxidToHex } from '@zabra/protocol';
 import { dynamicPath, dynamicText } from '../../config/dynamic-files.ts';
+import { ownCommand } from '../../host/own-command.ts';
 import { EPOCH_LEAP } from '../../log/epoch-files.ts';
 import { hex } from '../../offline/archive/manifest.ts';
 import type { Member } from '../../zab/ensemble-config.ts';
@@ -133,7 +134,7 @@ are deleted, because clients may hold locks that the recovered data does not inc
 
 export function afterText({ survivor, ensemble }: RecoveryPlan, configFile: string): string {
   const others = ensemble.members.map(({ sid }) => sid).filter((sid) => sid !== survivor.sid);
-  const start = `Start this server: bin/zkServer.sh start ${configFile}\n`;
+  const start = `Start this server: ${ownCommand('zkServer.sh start', 'server')} ${configFile}\n`;
   if (others.length === 0) return `Done. ${start}`;
   return (
     `Done. ${start}Then start ${ids(others)}, each with the new server list, its myid and an ` +
