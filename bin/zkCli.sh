@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # ZooKeeper's shell:
-#   zkCli.sh [--config DIR] [-server HOST:PORT,...] [-timeout MS] [-r] [COMMAND WORDS...]
+#   zkCli.sh [--config DIR] [-server HOST:PORT,...] [-timeout MS] [-r] [-stop-on-error]
+#            [COMMAND WORDS...]
 # Finds the compiled shell relative to itself, through symbolic links too.
 # Not -e or -u: the operator's files, which zkEnv.sh sources, may rely on their absence.
 set -o pipefail

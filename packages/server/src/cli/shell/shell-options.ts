@@ -2,6 +2,7 @@
  * Parses the command line of `zkCli.sh` (operations.md 4.1). The options are `-server`, `-timeout`,
  * `-r`, `-waitforconnection` and `-client-configuration`. They may also be written as `--option` or
  * `--option=value`. A shell command may follow, as separate arguments or as one quoted argument.
+ * Zabra adds `-stop-on-error`, and accepts the servers without `-server`.
  *
  * If an option is unknown or lacks its value, the parser prints a message, but the shell still
  * starts.
@@ -15,9 +16,11 @@ export type ShellOptions = ReturnType<typeof parseShellOptions>;
 
 /** Options that take the next word, whatever it is. */
 const VALUED: readonly string[] = ['-server', '-timeout', '-client-configuration'];
-const PLAIN: readonly string[] = ['-r', '-waitforconnection'];
+const PLAIN: readonly string[] = ['-r', '-waitforconnection', '-stop-on-error'];
 const HELP: readonly string[] = ['-h', '-help', '-?'];
 
+/** A connect string with a port or several hosts. No command name has a colon or a comma. */
+const SERVERS = /^[^\s/-][^\s/]*[:,]\S+$/;
 const SERVERS_DEFAULT = 'localhost:2181';
 const TIMEOUT_DEFAULT_MS = 30000;
 const TIMEOUT_MAX_MS = 2 ** 31 - 1;
@@ -26,8 +29,11 @@ export function parseShellOptions(args: readonly string[]) {
   const notes: string[] = [];
   const given = new Map<string, string>();
   let index = 0;
-  for (; args[index]?.startsWith('-'); index++) {
-    const [, name = '', joined] = /^-?(-[^=]*)(?:=([^]*))?$/.exec(args[index] as string) ?? [];
+  for (; index < args.length; index++) {
+    const arg = args[index] as string;
+    const word = SERVERS.test(arg) && !given.has('-server') ? `-server=${arg}` : arg;
+    if (!word.startsWith('-')) break;
+    const [, name = '', joined] = /^-?(-[^=]*)(?:=([^]*))?$/.exec(word) ?? [];
     if (VALUED.includes(name)) {
       const value = joined ?? args[++index];
       if (value === undefined) notes.push(`Error: no argument found for option ${name}`);
@@ -44,6 +50,8 @@ export function parseShellOptions(args: readonly string[]) {
     timeoutMs: timeoutOf(given.get('-timeout') ?? String(TIMEOUT_DEFAULT_MS), notes),
     readOnly: given.has('-r'),
     waitForConnection: given.has('-waitforconnection'),
+    /** The first command that fails is the last one. */
+    stopsOnError: given.has('-stop-on-error'),
     /** File of client properties; empty for none. */
     configurationFile: given.get('-client-configuration') ?? '',
     /** The one-shot command with its words; empty for an interactive shell. */

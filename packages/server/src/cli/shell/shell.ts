@@ -38,7 +38,7 @@ const EVENT_STATES: Readonly<Record<SessionState, string>> = {
 
 export class Shell {
   readonly printer: Printer;
-  /** Set by `quit` to stop reading input. */
+  /** Set by `quit`, and by a failure with `-stop-on-error`, to stop reading input. */
   hasQuit = false;
   /** The exit code of the last command. */
   exitCode: number = EXIT_OK;
@@ -113,6 +113,7 @@ export class Shell {
       const advice = limitLine(error) ?? this.#loginLine(error);
       if (advice !== null) this.printer.errorLine(advice);
       this.exitCode = exitCodeOf(error);
+      if (this.#options.stopsOnError) this.hasQuit = true;
     }
   }
 
