@@ -1,6 +1,7 @@
 /**
  * Runs each example in docs/client.md as a separate program against three Zabra servers, and checks
- * that it prints what its comments say. Only the addresses are substituted.
+ * that it prints what its comments say. Only the addresses are substituted, and the ensemble
+ * starts empty.
  */
 
 import assert from 'node:assert/strict';
@@ -61,8 +62,6 @@ describe('the examples of docs/client.md', { concurrency: 1 }, () => {
   let fixture: ClientFixture;
   before(async () => {
     fixture = await ClientFixture.start('zabra');
-    await using zk = await fixture.connect();
-    await zk.create('/app');
     const { ca, cert } = fixture.as('me');
     writeFileSync(join(directory, 'ca.pem'), String(ca));
     writeFileSync(join(directory, 'me.pem'), String(cert));
