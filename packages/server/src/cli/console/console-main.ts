@@ -6,7 +6,7 @@ import type { Command } from 'commander';
 import { startConsole } from '../../console/console-server.ts';
 import { ADMIN_PORT_DEFAULT } from '../status/status-main.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
-import { EXIT_FAILED, EXIT_INVALID, endWith, exitAfterUsage, say } from '../terminal/exit.ts';
+import { EXIT_FAILED, EXIT_INVALID, endWith, say } from '../terminal/exit.ts';
 import { ADMIN_PORT_OPTION, repeated, withSession } from '../terminal/session-options.ts';
 import { addressText, type ConsoleFlags, consoleOptions } from './console-options.ts';
 
@@ -15,7 +15,6 @@ export function consoleCommand(): Command {
     'zabra console',
     'Serve a web console that shows the members, znodes, clients and history of an ensemble',
   )
-    .exitOverride(exitAfterUsage)
     .argument('[servers]', 'One or more members, as host:port,host:port', '127.0.0.1:2181')
     .option('--allow-edits', 'Let visitors edit znodes, subject to the ACL of each znode')
     .option(

@@ -4,6 +4,7 @@
  * after safety checks, and never call the Kubernetes API. Each command's code is loaded on demand.
  */
 
+import process from 'node:process';
 import { type Command, Option } from 'commander';
 import { newCommand, withExamples } from '../../terminal/examples.ts';
 import { parseCount as count, parseSeconds } from '../../terminal/quantities.ts';
@@ -33,7 +34,10 @@ export function k8sCommand(): Command {
   const program = newCommand(
     'zabra k8s',
     'Run a server in a pod of a StatefulSet, or add and remove ensemble members',
-  ).helpCommand('help [command]', 'Show help for a command');
+  )
+    .helpCommand('help [command]', 'Show help for a command')
+    // Wrong arguments exit with 1, as in every release.
+    .exitOverride(({ exitCode }) => process.exit(exitCode));
   addStart(program);
   addMembershipCommands(program);
   addScalingCommands(program);
