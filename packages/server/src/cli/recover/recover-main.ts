@@ -8,7 +8,6 @@
 
 import path from 'node:path';
 import process from 'node:process';
-import { createInterface } from 'node:readline/promises';
 import { zxidToHex } from '@zabra/protocol';
 import { ConfigError, EXIT_INVALID_CONFIG } from '../../config/config-error.ts';
 import { isJvmFlag } from '../../config/jvm-flags.ts';
@@ -16,6 +15,7 @@ import type { ServerSettings } from '../../config/settings.ts';
 import { loadSettings } from '../../config/zoo-cfg.ts';
 import { versionText } from '../../host/version.ts';
 import { unknownOptionIn } from '../terminal/exit.ts';
+import { ask } from '../terminal/question.ts';
 import { carryOut } from './carry-out.ts';
 import { copyKeptHistories } from './data-copy.ts';
 import { merge } from './merge.ts';
@@ -145,20 +145,6 @@ async function isConfirmed(confirmation: string, yes: string | undefined): Promi
   const said = yes ?? (await ask(`\nType ${confirmation} to apply the plan: `));
   if (said === confirmation) return true;
   throw new Error(`You entered "${said}" instead of "${confirmation}"; nothing was changed`);
-}
-
-async function ask(question: string): Promise<string> {
-  // Leave line editing to the terminal: readline's escape sequences would be printed as text.
-  const terminal = createInterface({
-    input: process.stdin,
-    output: process.stdout,
-    terminal: false,
-  });
-  try {
-    return (await terminal.question(question)).trim();
-  } finally {
-    terminal.close();
-  }
 }
 
 /** Returns -1 if the text is not a number. */

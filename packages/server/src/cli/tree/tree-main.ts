@@ -1,5 +1,5 @@
 /**
- * `zabra tree`: lists, searches, compares and copies znodes on Zabra or Apache servers, in
+ * `zabra tree`: lists, searches, compares, copies and deletes znodes on Zabra or Apache servers, in
  * snapshots and in export files. `place.ts` describes the syntax of locations.
  */
 
@@ -9,7 +9,7 @@ import { type Command, Option } from 'commander';
 import { counted } from '../../host/amount-text.ts';
 import type { SessionFlags } from '../../remote/session.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
-import { EXIT_FAILED, endWith, exitAfterUsage } from '../terminal/exit.ts';
+import { EXIT_FAILED, endWith } from '../terminal/exit.ts';
 import { Progress } from '../terminal/progress.ts';
 import { parseBytes, parseCount, parseSeconds } from '../terminal/quantities.ts';
 import { ACCEPT_INEXACT_OPTION, repeated, withSession } from '../terminal/session-options.ts';
@@ -22,6 +22,7 @@ import { openSubtree, openTarget, type SourceFlags } from './open-tree.ts';
 import { placeOfFile } from './place.ts';
 import type { FindFlags, GrepFlags, ListFlags } from './reading.ts';
 import { diff, find, get, grep, list, top } from './reading.ts';
+import { type RemoveFlags, remove } from './removing.ts';
 import { tellWatchers, watch } from './watching.ts';
 import { type CopyFlags, copy, guardAgainstMoves, put } from './writing.ts';
 import type { Subtree } from '../../subtree/znode.ts';
@@ -30,7 +31,7 @@ import type { Subtree } from '../../subtree/znode.ts';
 const EXIT_OTHERWISE = 1;
 const EXIT_TROUBLE = 2;
 
-const WRITING: readonly string[] = ['cp', 'import', 'mv', 'put'];
+const WRITING: readonly string[] = ['cp', 'import', 'mv', 'put', 'rm'];
 
 type Flags<T = unknown> = SessionFlags & T;
 type TwoFlags<T = unknown> = Flags<T> & { readonly toAuth: readonly string[] };
@@ -45,7 +46,8 @@ const LOCATIONS = `Locations:
 export function treeCommand(): Command {
   const program = newCommand(
     'zabra tree',
-    'List, search, compare and copy znodes. Works with running servers, backups and export files.',
+    'List, search, compare, copy and delete znodes. Works with running servers, backups and ' +
+      'export files.',
   )
     .helpCommand('help [command]', 'Show help for a command')
     .hook('preSubcommand', (_, command) => handleOutputErrors(command.name()));
@@ -127,7 +129,7 @@ function addSearching(program: Command): void {
     .action((place: string, flags: Flags<FindFlags>) => {
       return look(place, flags, (subtree) => find(subtree, flags, say));
     });
-  withSession(program.command('grep <pattern> <location>').exitOverride(exitAfterUsage))
+  withSession(program.command('grep <pattern> <location>'))
     .description('Search znode data, including compressed data, for a regular expression')
     .option('-i, --ignore-case', 'Ignore case')
     .option('-l, --files', 'Print only the paths of matching znodes')
@@ -143,7 +145,7 @@ function addSearching(program: Command): void {
     .action((place: string, flags: Flags<{ readonly limit: number }>) => {
       return look(place, flags, (subtree) => top(subtree, flags.limit, new Progress('Read'), say));
     });
-  withSession(program.command('diff <from> <to>').exitOverride(exitAfterUsage))
+  withSession(program.command('diff <from> <to>'))
     .description('Compare two subtrees; exit with 1 if they differ')
     .addOption(toAuthOption())
     .action((from: string, to: string, flags: TwoFlags) => {
@@ -164,6 +166,14 @@ function addWriting(program: Command): void {
     .description('Set the data of a znode from a file or standard input')
     .action((place: string, file: string | undefined, flags: Flags) => {
       return run(() => using(openTarget(place, flags), (target) => put(target, file ?? '-')));
+    });
+  withSession(program.command('rm <location>'))
+    .summary('Delete a znode and its descendants')
+    .description('Count a znode and its descendants, ask for confirmation, and delete them')
+    .option('--dry-run', 'Count the znodes and check the permissions, without deleting')
+    .option('--yes', 'Delete without asking')
+    .action((place: string, flags: Flags<RemoveFlags>) => {
+      return run(() => using(openTarget(place, flags), (target) => remove(target, flags, say)));
     });
   withCopying(program.command('cp <from> <to>'))
     .description('Copy a subtree, except its ephemeral znodes')
