@@ -16,7 +16,6 @@ import type { RecoverCommandOptions } from './recover/recover-main.ts';
 import type { SimArguments } from './sim-main.ts';
 import { protectTerminal } from './terminal/escaping.ts';
 import { newCommand, optionDescription, withExamples } from './terminal/examples.ts';
-import { exitAfterUsage } from './terminal/exit.ts';
 import { repeated, SECURE_OPTION } from './terminal/session-options.ts';
 
 /** These draw on the terminal or log to it, and escape their output themselves. */
@@ -29,6 +28,7 @@ const DATA_COMMANDS: readonly string[] = ['console', 'doctor', 'snapshot', 'tool
 const LAZY = {
   status: async () => (await import('./status/status-main.ts')).statusCommand(),
   top: async () => (await import('./top/top-main.ts')).topCommand(),
+  member: async () => (await import('./member/member-main.ts')).memberCommand(),
   console: async () => (await import('./console/console-main.ts')).consoleCommand(),
   tree: async () => (await import('./tree/tree-main.ts')).treeCommand(),
   snapshot: async () => (await import('./snapshot/snapshot-main.ts')).snapshotCommand(),
@@ -83,8 +83,7 @@ export function createProgram(): Command {
   const program = newCommand('zabra', 'A ZooKeeper-compatible distributed coordinator')
     .configureHelp({ subcommandTerm: (command) => command.name(), optionDescription })
     .enablePositionalOptions()
-    .option('-V, --version', 'Print the version')
-    .exitOverride(exitAfterUsage);
+    .option('-V, --version', 'Print the version');
   program.on('option:version', () => {
     printVersion();
     process.exit(0);
@@ -155,18 +154,19 @@ function addServers(program: Command): void {
 
 function addData(program: Command): void {
   passThrough(program, 'shell', "Open ZooKeeper's shell, like zkCli.sh")
-    .usage('[-server host:port] [command [arguments]]')
+    .usage('[-stop-on-error] [host:port] [command [arguments]]')
     .helpOption(false)
     .action(async () => {
       // Commander would drop a `--` from the arguments.
       await (await import('./shell/shell-main.ts')).runShellProcess(process.argv.slice(3));
     });
-  addLazy(program, 'tree', 'List, search, compare, copy, export and import znodes');
+  addLazy(program, 'tree', 'List, search, compare, copy, delete, export and import znodes');
   addLazy(program, 'snapshot', 'Save, inspect, verify and restore backups');
 }
 
 function addOperations(program: Command): void {
   addLazy(program, 'status', 'Show the role, lag and health of every member');
+  addLazy(program, 'member', 'List, add, promote, remove and replace members');
   addLazy(program, 'console', 'Serve a web console for an ensemble');
   addLazy(program, 'top', 'Show the busiest hosts, clients and paths');
   const handOver = program

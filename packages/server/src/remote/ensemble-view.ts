@@ -10,7 +10,13 @@ import type { EnsembleConfig, Member } from '../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../zab/ensemble-text.ts';
 import type { Deadline } from './deadline.ts';
 import { askWord, parseSrvr, parseZxid } from './four-letter-word.ts';
-import { isStandalone, placeOfMember, withoutWildcards } from './members.ts';
+import {
+  addressOf,
+  isStandalone,
+  type MemberPlace,
+  placeOfMember,
+  withoutWildcards,
+} from './members.ts';
 import { openSession, type SessionFlags, withoutChroot, wordTlsOf } from './session.ts';
 
 /** A member's reported state; `mode` is null if it is not serving or does not respond. */
@@ -34,6 +40,8 @@ export interface ViewOptions extends SessionFlags {
 export interface MemberChange {
   readonly joining?: readonly string[];
   readonly leaving?: readonly string[];
+  /** Instead of the two others: all lines of the new configuration. */
+  readonly members?: readonly string[];
   /** The version of the configuration that the change applies to. */
   readonly version: number;
 }
@@ -45,13 +53,15 @@ const PLAIN_PORT_DEFAULT = 2181;
 const ASK_MS_MAX = 3000;
 const CLOSE_MS_MAX = 2000;
 
+export class StandaloneError extends Error {}
+
 export class EnsembleView {
-  readonly #client: ZooKeeperClient;
+  readonly client: ZooKeeperClient;
   readonly #options: ViewOptions;
   readonly #deadline: Deadline;
 
   private constructor(client: ZooKeeperClient, options: ViewOptions, deadline: Deadline) {
-    this.#client = client;
+    this.client = client;
     this.#options = options;
     this.#deadline = deadline;
   }
@@ -68,8 +78,8 @@ export class EnsembleView {
 
   /** A session that cannot be closed immediately is left to time out; it owns nothing. */
   async close(): Promise<void> {
-    const timer = setTimeout(() => this.#client.abandon(), CLOSE_MS_MAX);
-    await this.#client.close().catch(() => {});
+    const timer = setTimeout(() => this.client.abandon(), CLOSE_MS_MAX);
+    await this.client.close().catch(() => {});
     clearTimeout(timer);
   }
 
@@ -84,19 +94,26 @@ export class EnsembleView {
     return withoutWildcards(config, server);
   }
 
+  /** The configuration that one server has, read through a session of its own. */
+  async configAt(member: Member): Promise<EnsembleConfig> {
+    const options = { ...this.#options, servers: addressOf(this.placeOf(member)) };
+    const view = await EnsembleView.open(options, this.#deadline, ASK_MS_MAX);
+    return await view.config().finally(() => view.close());
+  }
+
   async #readConfig(): Promise<{ readonly config: EnsembleConfig; readonly server: string }> {
     const { signal } = this.#deadline;
     this.#deadline.awaits('a server to report the members');
-    await this.#client.sync('/', { signal });
-    const { data } = await this.#client.getConfig({ signal });
-    const { server } = this.#client;
+    await this.client.sync('/', { signal });
+    const { data } = await this.client.getConfig({ signal });
+    const { server } = this.client;
     const config = parseConfig((await isStandalone(server, this.#options)) ? null : data);
     return { config, server };
   }
 
   /** An upper bound of the zxids that were committed when `config` was called. */
   get seenZxid(): number {
-    return Number(this.#client.lastZxid);
+    return Number(this.client.lastZxid);
   }
 
   /** Returns the new configuration. Rejects with the client's error. */
@@ -104,7 +121,7 @@ export class EnsembleView {
     const { signal } = this.#deadline;
     this.#deadline.awaits('the ensemble to commit the change');
     const wish = { ...change, version: BigInt(version), signal };
-    return parseConfig((await this.#client.reconfig(wish)).data);
+    return parseConfig((await this.client.reconfig(wish)).data);
   }
 
   async states({ members }: EnsembleConfig): Promise<MemberStates> {
@@ -114,12 +131,18 @@ export class EnsembleView {
     return new Map(found);
   }
 
+  /** Where the member accepts this command's connections. */
+  placeOf(member: Member): MemberPlace {
+    const isSecure = wordTlsOf(this.#options) !== null;
+    const { clientPort } = this.#options;
+    const isUnknown = clientPort === 0 || (isSecure && clientPort === PLAIN_PORT_DEFAULT);
+    const usual = isUnknown ? parseHostPort(this.client.server)?.port : undefined;
+    return placeOfMember(member, isSecure, usual ?? clientPort);
+  }
+
   async #ask(member: Member): Promise<MemberState> {
     const tls = wordTlsOf(this.#options);
-    const { clientPort } = this.#options;
-    const isUnknown = clientPort === 0 || (tls !== null && clientPort === PLAIN_PORT_DEFAULT);
-    const usual = isUnknown ? parseHostPort(this.#client.server)?.port : undefined;
-    const { host, port } = placeOfMember(member, tls !== null, usual ?? clientPort);
+    const { host, port } = this.placeOf(member);
     const timeoutMs = Math.min(ASK_MS_MAX, this.#deadline.leftMs);
     try {
       const answer = await askWord(host, port, 'srvr', timeoutMs, tls);
@@ -136,7 +159,9 @@ function parseConfig(data: Uint8Array | null): EnsembleConfig {
   const text = Buffer.from(data ?? []).toString();
   if (!text.includes('server.')) {
     const remedy = 'To back up this server, pass its zoo.cfg or dataDir instead of host:port';
-    throw new Error(`This server is standalone: add server.N lines to its zoo.cfg. ${remedy}`);
+    throw new StandaloneError(
+      `This server is standalone: add server.N lines to its zoo.cfg. ${remedy}`,
+    );
   }
   const { config, error } = parseEnsembleText(text);
   if (config === null) throw new Error(`Cannot read the members from /zookeeper/config: ${error}`);
