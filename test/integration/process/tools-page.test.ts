@@ -114,6 +114,13 @@ describe('the commands of docs/tools.md', { concurrency: 1 }, () => {
     assert.match(fs.readFileSync(`${home}/app.yaml`, 'utf8'), /^\/config: \|/m);
   });
 
+  it('delete a subtree', async () => {
+    await run('tree rm');
+    await using client = await connect(servers.connectString);
+    await client.sync();
+    assert.equal(await client.exists('/people'), null);
+  });
+
   it('archive the log, and restore from it', async () => {
     const follow = here(backups.block('--schedule'));
     recorder = spawn('bash', ['-c', `exec ${follow}`], { cwd: home, env: environment });

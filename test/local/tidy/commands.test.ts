@@ -87,7 +87,9 @@ test('every zabra command and option mentioned in prose exists', async () => {
   for (const page of PAGES) {
     for (const [, words = ''] of read(page).matchAll(/`(?:bin\/)?zabra ([a-z][^`\n]*)`/g)) {
       const [verb = '', second = ''] = words.split(' ');
-      const command = /^(?:k8s|snapshot)$/.test(verb) ? `${verb} ${second}`.trim() : verb;
+      const command = /^(?:k8s|member|snapshot|tree)$/.test(verb)
+        ? `${verb} ${second}`.trim()
+        : verb;
       const options = uses.get(command) ?? new Set();
       for (const [option] of words.matchAll(/(?<= )--[a-z-]+/g)) options.add(option);
       uses.set(command, options);

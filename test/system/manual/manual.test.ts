@@ -13,9 +13,10 @@ const NAMES = ['zk1', 'zk2', 'zk3'];
 const ZOO_CFG = '/etc/zookeeper/zoo.cfg';
 const PROGRAMS = 'export PATH=/opt/zabra/node_modules/.bin:$PATH\n';
 const IS_READY = 'until curl -sf http://127.0.0.1:8080/ready >/dev/null; do sleep 0.1; done\n';
-/** Run elsewhere: by .ci/run, and by merge and growth in test/integration/process. */
+/** Run elsewhere: by .ci/run, and by member-cases, merge and growth in test/integration/process. */
 const ELSEWHERE = [
   'npm ci && npm test',
+  new ManualPage('docs/membership.md').block('zabra member add'),
   'bin/zabra recover --merge /mnt/zk2/data --merge /mnt/zk3/data zoo.cfg',
   'bin/zabra recover --merge zoo.cfg',
   'bin/zabra recover --kept /tmp/kept zoo.cfg',
@@ -56,7 +57,7 @@ describe('the commands of the manual', { concurrency: 1, timeout: 850_000 }, () 
     }
     const install = installing.block('npm install --prefix');
     for (const machine of machines.all) {
-      assert.match(await machine.run(install, { isOnline: true }), /-zabra\.\d+\.\d+\.\d+/);
+      assert.match(await machine.run(install, { isOnline: true }), /-zabra\.[\d.]+-(?!0{40})/);
     }
   });
 
