@@ -68,6 +68,9 @@ const ROWS: readonly [variables: Variables, changed: readonly string[]][] = [
     { ZOO_SERVERS: 'server.1=a:2888:3888 clientPort=2181' },
     ['server.1=a:2888:3888', 'clientPort=2181', NO_SERVER],
   ],
+  // the image of ZooKeeper 3.4
+  [{ ZOO_PORT: '2182' }, ['server.1=localhost:2888:3888;2182', NO_SERVER]],
+  [{ ZOO_PORT: '2181', ZOO_SERVERS: 'server.1=a:2888:3888;2181 server.2=b:2888:3888;2181' }, PAIR],
   [{ ZOO_DATA_LOG_DIR: '' }, ['-dataLogDir=/datalog']],
   // bitnami
   [{ ZOO_SERVERS: 'a:2888:3888,b:2888:3888' }, PAIR],

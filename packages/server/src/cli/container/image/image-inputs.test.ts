@@ -145,6 +145,23 @@ for (const image of NAMES) {
   });
 }
 
+describe('a variable for the client port', () => {
+  for (const name of ['ZOO_PORT', 'ZOO_PORT_NUMBER', 'ZOOKEEPER_CLIENT_PORT']) {
+    it(`opens that port if the server list names none: ${name}`, () => {
+      for (const port of ['2181', '2182']) {
+        const variables = {
+          [name]: port,
+          ZOO_SERVERS: 'server.1=a:2888:3888 server.2=b:2888:3888',
+        };
+        const { zooCfg, servers, notices } = configOf(variables);
+        assert.equal(parseProperties(zooCfg).get('clientPort'), port);
+        assert.equal(servers.clientPort, port);
+        assert.ok(notices.every(({ level }) => level === 'INFO'));
+      }
+    });
+  }
+});
+
 describe('the variables of scripts', () => {
   it('are read by a script', () => {
     const scripts = ['bin/zkServer.sh', 'bin/zkEnv.sh', 'deploy/image/bitnami/healthcheck.sh'];

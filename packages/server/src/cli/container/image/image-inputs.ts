@@ -145,6 +145,7 @@ ZOOKEEPER_LEADER_SERVES | c | key | leaderServes
 
 ZOO_PORT_NUMBER | b | code | the plaintext client port
 ZOOKEEPER_CLIENT_PORT | c | code | the plaintext client port
+ZOO_PORT | o | code | the plaintext client port, as in the image of ZooKeeper 3.4
 ZOOKEEPER_CLIENT_PORT_ADDRESS | c | key | clientPortAddress
 ZOOKEEPER_SECURE_CLIENT_PORT | c | key | secureClientPort
 ZOOKEEPER_CLIENT_PORT_UNIFICATION | c | key | client.portUnification

@@ -34,7 +34,7 @@ type PortOption = { readonly clientPort?: string };
 const SERVER_LINE = /^server\.(\d+)=\S+$/;
 const ANY_LINE = /^[\w.]+=\S+$/;
 const BARE = /^(\[[^\]\s]+\]|[^:\s]+):(\d+):(\d+)(?::(participant|observer))?(?:::(\d+))?$/;
-const PORT_VARIABLES = ['ZOO_PORT_NUMBER', 'ZOOKEEPER_CLIENT_PORT'] as const;
+const PORT_VARIABLES = ['ZOO_PORT_NUMBER', 'ZOOKEEPER_CLIENT_PORT', 'ZOO_PORT'] as const;
 const CLIENT_PORT = '2181';
 const ID_MAX = 255;
 const REPLICAS_MAX = 255;
