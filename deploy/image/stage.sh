@@ -18,3 +18,7 @@ find "$program/packages" \( -name '*.test.*' -o -name '*.test-kit.*' -o -name '*
 chmod -R u=rwX,go=rX "$program"
 install -D -m 755 -t "$context/bitnami" deploy/image/bitnami/*
 install -D -m 755 -t "$context/confluent" deploy/image/confluent/*
+# The entry point refuses a bash-config that does not match this record, such as a mounted one.
+sum=$(sha256sum <"$context/confluent/bash-config")
+printf %s "${sum%% *}" >"$context/confluent/bash-config.generated"
+chmod 644 "$context/confluent/bash-config.generated"

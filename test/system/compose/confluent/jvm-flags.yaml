@@ -6,6 +6,7 @@ services:
       - bash
       - -c
       - >-
+        . /etc/confluent/docker/bash-config &&
         /etc/confluent/docker/configure &&
         echo enforce.auth.schemes=digest >>/etc/kafka/zookeeper.properties &&
         exec /etc/confluent/docker/launch

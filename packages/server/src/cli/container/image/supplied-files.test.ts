@@ -1,6 +1,7 @@
 /** Tests that a file of the operator takes effect or is refused, and is never overwritten. */
 
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
@@ -69,6 +70,26 @@ it('the tag confluent replaces only the configuration that it has generated', ()
   assert.ok(configOf({}, 'confluent', root).replaces);
   put('/proc/self/mountinfo', `1 1 8:1 /x ${file} rw - ext4 a b\n`);
   assert.throws(() => configOf({}, 'confluent', root), /Cannot replace/);
+});
+
+it("the image's bash-config sets the options of a shell, and is accepted unless replaced", () => {
+  const cwd = new URL('../../../../../../', import.meta.url);
+  const file = `${root}/etc/confluent/docker/bash-config`;
+  put('/modules/none');
+  execFileSync('bash', ['deploy/image/stage.sh', `${root}/modules`, `${root}/stage`], { cwd });
+  fs.cpSync(`${root}/stage/confluent`, path.dirname(file), { recursive: true });
+  for (const [trace, expected] of [
+    ['', 'eu'],
+    ['true', 'euvx'],
+  ]) {
+    const args = ['-c', '. "$0" && echo $-', file];
+    const env = { PATH: process.env['PATH'], TRACE: trace };
+    const options = execFileSync('bash', args, { env, encoding: 'utf8', stdio: 'pipe' });
+    assert.equal(options.replaceAll(/[^euvx]/g, ''), expected);
+  }
+  for (const { name } of Object.values(IMAGES)) configOf({}, name, root);
+  fs.appendFileSync(file, 'export KAFKA_OPTS=-Da=b\n');
+  assert.throws(() => configOf({}, 'confluent', root), { message: /bash-config/, exitCode: 1 });
 });
 
 describe('a file that customizes a replaced image', () => {

@@ -51,7 +51,8 @@ export function keptConfig(file: string): ReadonlyMap<string, string> | null {
 /** Throws a ConfigError for a file that customizes a replaced image and would have no effect. */
 export function customizationNotices(root: string, hasConfig: boolean): Notice[] {
   const exists = (file: string) => fs.existsSync(path.join(root, file));
-  const found = [...SCRIPTS, ...(hasConfig ? [] : TEMPLATES)].find(exists);
+  const isForeign = (file: string) => isSupplied(path.join(root, file));
+  const found = [...SCRIPTS, ...(hasConfig ? [] : TEMPLATES)].find(isForeign);
   if (found !== undefined) {
     throw refusal(
       `Cannot use "${found}": this image does not read it, and it may decide who is admitted. ` +
@@ -72,7 +73,7 @@ export function refuseToReplace(root: string, file: string): void {
   );
 }
 
-/** Whether the file exists, and is not an unchanged file of the entry point. */
+/** Whether the file exists, and is not an unchanged file of the image or its entry point. */
 export function isSupplied(file: string): boolean {
   return fs.existsSync(file) && textOf(recordOf(file)) !== checksumOf(textOf(file));
 }
