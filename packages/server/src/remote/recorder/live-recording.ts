@@ -40,9 +40,9 @@ export class LiveRecording implements Recording {
     return [this.#servers.failure, this.#recorder.state].filter(Boolean).join('; ');
   }
 
-  /** The reason, and the last lines of the observer's log. */
+  /** The reason, with what the observer's log adds to it. */
   get trouble(): string {
-    return [this.reason, ...(this.#recorder?.log ?? [])].join('\n  ');
+    return this.#recorder?.explain(this.reason) ?? this.reason;
   }
 
   /** Whether the ensemble has other members than the observer was started with. */

@@ -25,6 +25,8 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 const ZNODE_BYTES_MAX = 2 ** 29;
 /** The end of a server's message about a full disk. The user cannot configure this server. */
 const SERVER_DISK_ADVICE = /(?<=Enlarge the disk), or set autopurge.*/g;
+const FULL_DISK = /\b(?:ENOSPC|EDQUOT)\b/;
+const LOG_PREFIX = /^.*?(?:\] - |, exiting: )/;
 
 export class Recorder {
   /** The members at its start. It cannot find a leader that is not among them. */
@@ -70,9 +72,11 @@ export class Recorder {
     return `the backup observer: ${state}`;
   }
 
-  /** The last lines of its log. */
-  get log(): readonly string[] {
-    return this.#log;
+  /** Adds the last lines of its log to `failure`, or only the error if a full disk stopped it. */
+  explain(failure: string): string {
+    const full = this.hasExited ? this.#log.findLast((line) => FULL_DISK.test(line)) : undefined;
+    if (full === undefined) return [failure, ...this.#log].join('\n  ');
+    return `${failure}: ${full.replace(LOG_PREFIX, '')}`;
   }
 
   /** Null while the recorder does not respond. */
@@ -103,10 +107,10 @@ export class Recorder {
         return status.zxid;
       }
     } catch (error) {
-      const message = ['Cannot back up: '.concat((error as Error).message), ...this.#log];
+      const message = this.explain(`Cannot back up: ${(error as Error).message}`);
       this.#child.kill('SIGKILL');
       await this.#exited;
-      throw new Error(message.join('\n  '), { cause: error });
+      throw new Error(message, { cause: error });
     }
   }
 
