@@ -1,14 +1,15 @@
 /**
  * Pod: runs `zabra k8s start` as a child process, with the zoo.cfg and TLS settings of the
  * manifests and a directory as its volume. Like real pods, those of one set use the same ports
- * between servers, each on its own loopback address. Client and probe ports differ, because they
- * listen on all addresses.
+ * between servers, each on its own loopback address. Client ports differ, because they listen on
+ * all addresses.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { replaceFiles } from '#server/host/server-files.js';
 import { ROOT } from './server-process.ts';
 import { namedBy, writeNames } from './test-names.ts';
 import { waitFor } from './wait-for.ts';
@@ -23,6 +24,9 @@ const LOOPBACK = ['quorumListenOnAllIPs=false', 'ssl.clientAuth=none'];
  * whole initLimit for followers.
  */
 const READY_MS = 60_000;
+
+/** How long a pod that changes the voters delays its shutdown. */
+export const STOP_WAIT_S = 60;
 
 export interface PodPorts {
   readonly client: number;
@@ -40,6 +44,8 @@ export class Pod {
   #child: ChildProcess | null = null;
   #ended: Promise<number | null> = Promise.resolve(null);
   #log = '';
+  /** Empty unless the pod changes the voters. */
+  #dnsServer = '';
 
   /** `certificates` is a directory with the files of the secret. */
   constructor(ordinal: number, memberCount: number, ports: PodPorts, certificates: string) {
@@ -59,10 +65,29 @@ export class Pod {
     return readFileSync(join(this.#volume, name), 'latin1');
   }
 
+  /** The pod's own loopback address. */
+  get address(): string {
+    return `127.0.0.${this.ordinal + 1}`;
+  }
+
+  /** With a DNS server, later starts change the voters, as in a chart without cluster access. */
+  scaleWith(dnsServer: string): void {
+    this.#dnsServer = dnsServer;
+    this.showSize(this.#memberCount);
+  }
+
+  /** Updates the size in the pod's copy of the ConfigMap. */
+  showSize(replicas: number): void {
+    replaceFiles({ [join(this.#volume, 'replicas')]: `${replicas}` }, 'latin1');
+  }
+
   /** Starts the pod, with `lines` added to the configuration that all pods share. */
   start(...lines: readonly string[]): void {
     const { client, quorum, election, health } = this.ports;
-    const own = [...LOOPBACK, `secureClientPort=${client}`, `zabra.healthPort=${health}`, ...lines];
+    const own = [...LOOPBACK, `secureClientPort=${client}`, `zabra.healthPort=${health}`];
+    own.push(`zabra.healthAddress=${this.address}`, ...lines);
+    const isScaling = this.#dnsServer !== '';
+    if (isScaling) own.push('skipACL=yes');
     const base = PARTS.map((name) => readFileSync(join(PRODUCTION, name), 'utf8'))
       .join('')
       .replaceAll('/var/lib/zookeeper', this.#volume)
@@ -71,6 +96,7 @@ export class Pod {
     writeFileSync(config, `${base}${own.join('\n')}\n`);
     const ordinals = Array.from({ length: this.#memberCount }, (_, ordinal) => ordinal);
     const names = ordinals.map((ordinal) => [`zk-${ordinal}.zk-hs.test`, `127.0.0.${ordinal + 1}`]);
+    if (isScaling) names.push(['@', this.#dnsServer]);
     writeNames(join(this.#volume, 'names'), Object.fromEntries(names));
     const args = [
       join(ROOT, 'packages/server/dist/bin/zabra.js'),
@@ -86,6 +112,12 @@ export class Pod {
       `--election-port=${election}`,
     ];
     const env = { ...process.env, ...namedBy(join(this.#volume, 'names')) };
+    if (isScaling) {
+      args.push(`--replicas-file=${join(this.#volume, 'replicas')}`, `--stop-wait=${STOP_WAIT_S}`);
+      const trusted = `-Dzookeeper.ssl.trustStore.location=${join(this.#certificates, 'ca.crt')}`;
+      const tls = `-Dzookeeper.client.secure=true ${trusted} -Dzookeeper.ssl.trustStore.type=PEM`;
+      env['CLIENT_JVMFLAGS'] = tls;
+    }
     const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (chunk: Buffer) => (this.#log += chunk.toString()));
@@ -95,7 +127,7 @@ export class Pod {
   }
 
   async isReady(): Promise<boolean> {
-    return (await fetch(`http://127.0.0.1:${this.ports.health}/ready`)).status === 200;
+    return (await fetch(`http://${this.address}:${this.ports.health}/ready`)).status === 200;
   }
 
   async waitUntilReady(): Promise<void> {
@@ -114,7 +146,8 @@ export class Pod {
   }
 
   async remove(): Promise<void> {
-    await this.end();
+    this.#child?.kill('SIGKILL');
+    await this.#ended;
     rmSync(this.#volume, { recursive: true });
   }
 }

@@ -1,9 +1,11 @@
 /**
  * Runs servers as pods of a StatefulSet, with the zoo.cfg and TLS settings of the manifests. Tests
- * the effects of a new configuration, and a pod that has lost its volume.
+ * the effects of a new configuration, a pod that has lost its volume, and changes of the size.
  */
 
 import assert from 'node:assert/strict';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,8 +14,10 @@ import { connect } from '@zabra/client';
 import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { Authority, CN } from '#server/io/tls/certificates.test-kit.js';
 import { askWord } from '#server/remote/four-letter-word.js';
-import { Pod } from './pod.ts';
+import { answer, type Names } from './dns-answer.ts';
+import { Pod, STOP_WAIT_S } from './pod.ts';
 import { runningMs } from './running-clock.ts';
+import { waitFor } from './wait-for.ts';
 
 const AUTHORITY = new Authority();
 const CLIENT = { sessionTimeoutMs: 10_000, tls: { ca: AUTHORITY.pem } };
@@ -30,10 +34,9 @@ async function withPods(
   });
   writeFileSync(join(secret, 'tls-combined.pem'), pem);
   writeFileSync(join(secret, 'ca.crt'), AUTHORITY.pem);
-  const [quorum = 0, election = 0, ...rest] = await freePorts(2 + 2 * count);
+  const [quorum = 0, election = 0, health = 0, ...rest] = await freePorts(3 + count);
   const pods = Array.from({ length: count }, (_, ordinal) => {
-    const client = rest[2 * ordinal] as number;
-    const health = rest[2 * ordinal + 1] as number;
+    const client = rest[ordinal] as number;
     return new Pod(ordinal, count, { client, quorum, election, health }, secret);
   });
   try {
@@ -147,4 +150,88 @@ describe('three pods', { concurrency: 1 }, () => {
       await assertKept(pods[2] as Pod, '/kept');
     });
   });
+});
+
+/** Runs an ensemble of pods that change the voters. `publish` sets the size in DNS. */
+async function withScalingPods(
+  count: number,
+  use: (pods: readonly Pod[], publish: (size: number) => void) => Promise<void>,
+): Promise<void> {
+  const names: Names = new Map();
+  await using dns = createSocket('udp4', (message, { address, port }) => {
+    dns.send(answer(message, names), port, address);
+  });
+  await once(dns.bind(0, '127.0.0.1'), 'listening');
+  const run = async (pods: readonly Pod[]): Promise<void> => {
+    for (const pod of pods) pod.scaleWith(`127.0.0.1:${dns.address().port}`);
+    for (const pod of pods) pod.start();
+    for (const pod of pods) await pod.waitUntilReady();
+    await write(pods, '/kept');
+    await use(pods, (size) => names.set('zk-replicas.test', [`${size}.replicas.invalid`]));
+  };
+  await withPods(count, run);
+}
+
+async function endPromptly(pods: readonly Pod[]): Promise<void> {
+  const sinceMs = runningMs();
+  const codes = await Promise.all(pods.toReversed().map((pod) => pod.end()));
+  assert.deepEqual(new Set(codes), new Set([143]));
+  assert.ok(runningMs() - sinceMs < (STOP_WAIT_S * 1000) / 2, 'no pod waits for the timeout');
+}
+
+async function assertVoters(pods: readonly Pod[]): Promise<void> {
+  for (const pod of pods) await pod.waitUntilReady();
+  await using zk = await connect(serversOf(pods), CLIENT);
+  const expected = pods.map(({ ordinal }) => ordinal + 1);
+  // A surplus pod that the quorum does not need exits before its vote is removed.
+  await waitFor('one voter for each pod', STOP_WAIT_S * 1000, async () => {
+    const text = Buffer.from((await zk.getConfig()).data ?? []).toString();
+    const sids = [...text.matchAll(/^server\.(\d+)=/gm)].map(([, sid]) => Number(sid));
+    assert.deepEqual(sids, expected);
+    return true;
+  });
+  for (const pod of pods) await assertKept(pod, '/kept');
+}
+
+describe('pods that change the voters', { concurrency: 1 }, () => {
+  for (const [from, to] of [
+    [2, 1],
+    [3, 1],
+    [3, 2],
+    [5, 1],
+  ] as const) {
+    for (const isReplaced of [false, true]) {
+      it(`scale from ${from} to ${to}${isReplaced ? ' during a rollout' : ''}`, () =>
+        withScalingPods(from, async (pods, publish) => {
+          const [remaining, last] = [pods.slice(0, to), pods[to - 1] as Pod];
+          publish(to);
+          // A terminating pod never sees the new ConfigMap. During a rollout, no pod does in time.
+          if (!isReplaced) for (const pod of remaining) pod.showSize(to);
+          const surplus = endPromptly(pods.slice(to));
+          const replace = async (): Promise<void> => {
+            await endPromptly([last]);
+            last.showSize(to);
+            last.start();
+          };
+          await Promise.all([surplus, isReplaced ? replace() : null]);
+          await assertVoters(remaining);
+        }));
+    }
+  }
+
+  for (const [name, size] of [
+    ['replicaCount=0', 0],
+    ['a deletion of all pods', 3],
+    ['an uninstallation', null],
+  ] as const) {
+    it(`stop promptly and keep their votes at ${name}`, () =>
+      withScalingPods(3, async (pods, publish) => {
+        if (size !== null) publish(size);
+        await endPromptly(pods);
+        // A pod would add a missing voter again, so the restarted pods do not change the voters.
+        for (const pod of pods) pod.scaleWith('');
+        for (const pod of pods) pod.start();
+        await assertVoters(pods);
+      }));
+  }
 });

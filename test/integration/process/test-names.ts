@@ -2,11 +2,13 @@
  * Simulates DNS for servers whose names appear, move and disappear while they run. A server started
  * with `--import` of this module resolves `.test` names from the file named by ZABRA_TEST_NAMES,
  * which it rereads on each lookup. Each line has a name and an address. Other names go to the
- * system resolver. The name `*` with `failing` or `silent` simulates a DNS outage.
+ * system resolver. The name `*` with `failing` or `silent` simulates a DNS outage. Queries for
+ * aliases go to the DNS server whose address and port are listed under the name `@`.
  */
 
 import dns from 'node:dns';
 import { readFileSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
@@ -62,8 +64,17 @@ function install(file: string): void {
     const code = addressOf(file, '*') === null ? 'ENOTFOUND' : 'ESERVFAIL';
     return Promise.reject(Object.assign(new Error(`queryA ${code}`), { code }));
   };
+  const { resolveCname } = dns.promises.Resolver.prototype;
+  dns.promises.Resolver.prototype.resolveCname = function (name: string): Promise<string[]> {
+    const server = addressOf(file, '@');
+    if (server === null) return Promise.reject(new Error('queryCname ENOTFOUND'));
+    this.setServers([server]);
+    return resolveCname.call(this, name);
+  };
   Object.assign(dns, { lookup });
   Object.assign(dns.promises, { lookup: promisify(lookup) });
+  // The client imports `lookup` by name.
+  syncBuiltinESMExports();
 }
 
 const file = process.env[VARIABLE];

@@ -25,7 +25,7 @@ export async function gitopsPart(fixture: Fixture): Promise<void> {
   await Release.run(fixture, ['my', 'gitops', LATE_CLASS], 10, async (release) => {
     await scale(release);
     await restore(release);
-    await transcript.step('G08', 'C3: Helm with --wait installs and restores', (step) =>
+    await transcript.step('G09', 'C3: Helm with --wait installs and restores', (step) =>
       waitingHelm(step, release),
     );
   });
@@ -132,6 +132,15 @@ async function restore(release: Release): Promise<void> {
     const kept = after.filter((claim) => before.includes(claim));
     step.same('the claim and the backups are kept', [before.length, kept], [2, before]);
     step.same('all writes are back', (await release.exec(step, 2, list)).stdout, written);
+  });
+  await transcript.step('G08', 'C4: from 3 to 1, together with a rollout', async (step) => {
+    await release.expectVoters(step, 3, SECONDS_MAX);
+    const { uid } = pods.get(`${set}-0`).metadata;
+    await apply(step, 'replicaCount=1,podAnnotations.revision=second');
+    await pods.untilPodReady(`${set}-0`, SECONDS_MAX, uid);
+    await pods.untilReady(1, SECONDS_MAX);
+    await release.expectVoters(step, 1, SECONDS_MAX);
+    step.same('no write is lost', (await release.exec(step, 0, list)).stdout, written);
     await apply(step, 'replicaCount=0');
     await pods.untilReady(0, SECONDS_MAX);
   });

@@ -3,18 +3,23 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import fc from 'fast-check';
+import type { EnsembleConfig } from '../../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../../zab/ensemble-text.ts';
 import { voterLine } from './pod-config.ts';
-import { effectOfStop, mismatchOf, nextChange, type PodState } from './pod-rules.ts';
+import { effectOfStop, isShrinking, mismatchOf, nextChange, type PodState } from './pod-rules.ts';
 
 const PORTS = { clientPort: 0, quorumPort: 2888, electionPort: 3888 };
 const SET = { set: 'my', domain: 'apps', firstOrdinal: 0, ...PORTS };
 
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1);
 
-function configOf(voters: readonly number[]) {
-  const lines = voters.map((sid) => voterLine(SET, SET.set, sid - 1));
-  return parseEnsembleText(lines.join('\n')).config ?? assert.fail();
+const CONFIGS = new Map<string, EnsembleConfig>();
+
+function configOf(voters: readonly number[]): EnsembleConfig {
+  const text = voters.map((sid) => voterLine(SET, SET.set, sid - 1)).join('\n');
+  const config = CONFIGS.get(text) ?? parseEnsembleText(text).config ?? assert.fail();
+  CONFIGS.set(text, config);
+  return config;
 }
 
 /** `L F s` means that server 1 leads, 2 follows and 3 is stopping. */
@@ -23,17 +28,28 @@ function statesOf(text: string): Map<number, PodState> {
   return new Map(text.split(' ').map((key, index) => [index + 1, names[key as 'L']]));
 }
 
-/** A StatefulSet whose size has just changed. Each step of a pod is its next possible action. */
+/** How many of the remaining pods Kubernetes replaces at a time, starting with the highest. */
+type Restart = 'none' | 'one' | 'all';
+
+/**
+ * A StatefulSet whose size has just changed. Each step of a pod is its next possible action. As
+ * with the policy Parallel, a rollout does not wait for the surplus pods.
+ */
 class Model {
   voters: number[];
+  /** The pods that the rollout has yet to terminate. */
+  readonly outdated: Set<number>;
   readonly #states = new Map<number, PodState>();
   readonly #sizes: readonly [number, number];
-  /** The pods that have seen the new size. */
+  readonly #restart: Restart;
+  /** The pods whose file has the new size. */
   readonly #informed = new Set<number>();
 
-  constructor(from: number, to: number) {
+  constructor(from: number, to: number, restart: Restart) {
     this.#sizes = [from, to];
+    this.#restart = restart;
     this.voters = upTo(from);
+    this.outdated = new Set(restart === 'none' ? [] : upTo(Math.min(from, to)));
     for (const sid of this.voters) this.#states.set(sid, 'following');
   }
 
@@ -41,57 +57,119 @@ class Model {
     return [...this.#states].flatMap(([sid, state]) => (state === 'down' ? [] : sid)).sort();
   }
 
-  step(sid: number, learnsSize: boolean): void {
+  get hasQuorum(): boolean {
+    const { voters, running } = this;
+    return voters.filter((sid) => running.includes(sid)).length * 2 > voters.length;
+  }
+
+  /** `isNotified`: the kubelet delivers the pod's signal, or else updates its file. */
+  step(sid: number, isNotified: boolean): void {
     const [from, to] = this.#sizes;
-    const [config, states] = [configOf(this.voters), this.#states];
-    const state = states.get(sid);
-    if (learnsSize || sid > from) this.#informed.add(sid);
-    if (state === undefined && sid <= to) states.set(sid, 'following');
-    else if (state === 'stopping') {
-      if (effectOfStop(config, sid, states) !== 'quorum-lost') states.set(sid, 'down');
-    } else if (state === 'following' && sid > to && learnsSize) states.set(sid, 'stopping');
-    else if (state === 'following') {
-      const wish = { ...SET, replicas: this.#informed.has(sid) ? to : from };
-      const { surplus, missing } = mismatchOf(config, wish);
-      if (sid > wish.replicas || surplus.length + missing.length === 0) return;
-      const change = nextChange(config, wish, states);
-      if (typeof change === 'string') return;
-      const { joining = [], leaving = [] } = change;
-      const joined = joining.map((line) => Number(/\d+/.exec(line)?.[0]));
-      this.voters = [...this.voters, ...joined].filter((id) => !leaving.includes(String(id)));
+    const state = this.#states.get(sid) ?? 'down';
+    if (state === 'down') {
+      if (sid > to) return;
+      this.#states.set(sid, 'following');
+      this.#informed.add(sid);
+    } else if (state === 'stopping') this.#stop(sid);
+    else if (isNotified && this.#isDeleted(sid)) {
+      this.#states.set(sid, 'stopping');
+      this.outdated.delete(sid);
+    } else {
+      if (isNotified) this.#informed.add(sid);
+      this.#change(sid, this.#informed.has(sid) ? to : from, false);
     }
+  }
+
+  #isDeleted(sid: number): boolean {
+    const [, to] = this.#sizes;
+    const isUpdated = (other: number): boolean =>
+      !this.outdated.has(other) && this.#states.get(other) === 'following';
+    const isNext = this.#restart === 'all' || upTo(to).slice(sid).every(isUpdated);
+    return sid > to || (this.outdated.has(sid) && isNext);
+  }
+
+  #stop(sid: number): void {
+    const [config, wish] = [configOf(this.voters), { ...SET, replicas: this.#sizes[1] }];
+    if (effectOfStop(config, sid, this.#states, wish) !== 'quorum-lost') {
+      this.#states.set(sid, 'down');
+    } else if (isShrinking(config, wish)) this.#change(sid, wish.replicas, true);
+  }
+
+  #change(sid: number, replicas: number, isCurrent: boolean): void {
+    const [config, wish] = [configOf(this.voters), { ...SET, replicas }];
+    const { surplus, missing } = mismatchOf(config, wish);
+    if (!this.hasQuorum || sid > replicas || surplus.length + missing.length === 0) return;
+    const change = nextChange(config, wish, this.#states, isCurrent);
+    if (typeof change === 'string') return;
+    const { joining = [], leaving = [] } = change;
+    const joined = joining.map((line) => Number(/\d+/.exec(line)?.[0]));
+    this.voters = [...this.voters, ...joined].filter((id) => !leaving.includes(String(id)));
   }
 }
 
-it('C4: any change of size keeps the quorum, and ends with one voter for each pod', () => {
-  const size = fc.integer({ min: 1, max: 7 });
-  const steps = fc.array(fc.tuple(size, fc.boolean()), { maxLength: 60, size: 'max' });
-  const rounds = upTo(10).flatMap(() => upTo(7).map((sid) => [sid, true] as const));
-  const property = fc.property(size, size, steps, (from, to, some) => {
-    const model = new Model(from, to);
-    for (const [sid, learnsSize] of [...some, ...rounds]) {
-      model.step(sid, learnsSize);
-      const { voters, running } = model;
-      assert.ok(voters.filter((id) => running.includes(id)).length * 2 > voters.length);
+const SIZE_MAX = 7;
+const STEPS = fc.array(fc.tuple(fc.integer({ min: 1, max: SIZE_MAX }), fc.boolean()), {
+  maxLength: 40,
+  size: 'max',
+});
+/** Every pod gets its signal before any of them acts. */
+const ROUND = upTo(SIZE_MAX)
+  .toReversed()
+  .map((sid) => [sid, true] as const);
+const ROUNDS = upTo(5 * SIZE_MAX).flatMap(() => ROUND);
+
+function checkChange(from: number, to: number, restart: Restart): void {
+  const name = `from ${from} to ${to}, restarting ${restart}`;
+  const property = fc.property(STEPS, (some) => {
+    const model = new Model(from, to, restart);
+    for (const [sid, isNotified] of [...some, ...ROUNDS]) {
+      model.step(sid, isNotified);
+      const count = model.voters.length;
+      // A restart interrupts one or two voters, and a restart of all pods interrupts any number.
+      const mayPause = count <= to && (restart === 'all' || (restart === 'one' && count <= 2));
+      assert.ok(model.hasQuorum || mayPause || to === 0, name);
+      assert.ok(count >= (Math.min(from, to) || from), name);
     }
-    assert.deepEqual([model.voters, model.running], [upTo(to), upTo(to)]);
+    const { voters, running, outdated } = model;
+    assert.deepEqual([voters, running, outdated.size], [upTo(to || from), upTo(to), 0], name);
   });
-  fc.assert(property, { numRuns: 200 });
+  fc.assert(property, { numRuns: 8, examples: [[[]]] });
+}
+
+for (const restart of ['none', 'one', 'all'] as const) {
+  it(`C4: any change of size keeps the quorum and completes, restarting ${restart}`, () => {
+    for (const from of upTo(SIZE_MAX)) {
+      for (const to of upTo(SIZE_MAX)) checkChange(from, to, restart);
+    }
+  });
+}
+
+it('a stop of all pods completes, and removes no voter', () => {
+  for (const from of upTo(SIZE_MAX)) checkChange(from, 0, 'none');
 });
 
 it('a stopping pod waits only while the quorum needs it', () => {
-  for (const [states, sid, effect] of [
-    ['L F s', 3, 'none'],
-    ['d L s', 3, 'quorum-lost'],
-    ['w L s', 3, 'quorum-lost'],
-    ['w s s', 3, 'quorum-lost'],
-    ['s s s', 3, 'all-stop'],
-    ['d s d', 2, 'all-stop'],
-    ['s L', 1, 'none'],
-    ['s', 1, 'none'],
+  for (const [states, sid, replicas, effect] of [
+    ['L F s', 3, null, 'none'],
+    ['d L s', 3, null, 'quorum-lost'],
+    ['w L s', 3, 3, 'quorum-lost'],
+    ['w s s', 3, null, 'quorum-lost'],
+    ['s s s', 3, null, 'all-stop'],
+    ['s s s', 3, 0, 'all-stop'],
+    ['s s s', 3, 3, 'all-stop'],
+    ['s s s', 1, 1, 'quorum-lost'],
+    ['d s s', 3, 1, 'quorum-lost'],
+    ['d s d', 2, null, 'all-stop'],
+    ['s L', 1, null, 'none'],
+    ['s L', 1, 1, 'quorum-lost'],
+    ['L s', 2, null, 'quorum-lost'],
+    ['L s', 2, 2, 'none'],
+    ['s', 1, null, 'none'],
   ] as const) {
     const map = statesOf(states);
-    assert.equal(effectOfStop(configOf(upTo(map.size)), sid, map), effect, states);
+    const wish = replicas === null ? null : { ...SET, replicas };
+    const found = effectOfStop(configOf(upTo(map.size)), sid, map, wish);
+    assert.equal(found, effect, `${states} at size ${replicas}`);
   }
 });
 
@@ -100,11 +178,17 @@ it('makes no change that the states of the pods do not support', () => {
     [3, 1, 'L F s'],
     [3, 1, 'L w d'],
     [5, 3, 'L d d s s'],
+    [5, 3, 'L s s s s'],
     [1, 3, 'L F d'],
     [1, 3, 'L F s'],
     [1, 3, 'L F L'],
   ] as const) {
-    const change = nextChange(configOf(upTo(voterCount)), { ...SET, replicas }, statesOf(states));
+    const change = nextChange(
+      configOf(upTo(voterCount)),
+      { ...SET, replicas },
+      statesOf(states),
+      false,
+    );
     assert.equal(typeof change, 'string', states);
   }
 });

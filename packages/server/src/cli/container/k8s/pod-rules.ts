@@ -6,6 +6,9 @@
  * different pods may see different sizes. A change therefore also needs evidence from the pods that
  * it concerns: a voter is removed only if its pod is stopping or down, and a pod is added only if
  * it is following and not stopping.
+ *
+ * A pod that is stopping follows the same rules, because Kubernetes may replace the remaining pods
+ * during a scale-down. Only the size tells that from a stop of the whole ensemble.
  */
 
 import type { MemberChange } from '../../../remote/ensemble-view.ts';
@@ -31,21 +34,33 @@ const isServing = (state: PodState | undefined): boolean =>
 const isStaying = (state: PodState | undefined): boolean => isServing(state) || state === 'waiting';
 
 /**
- * What the stop of a pod would do. Each pod reports that it is stopping before it asks the others,
- * so of two pods that stop together, at least one sees the other.
+ * Whether the other voters have no quorum without this one. Each pod reports that it is stopping
+ * before it asks the others, so of two pods that stop together, at least one sees the other.
  */
+export function isNeeded(config: EnsembleConfig, sid: number, states: PodStates): boolean {
+  const verifier = makeVerifier(config);
+  if (!verifier.voters.includes(sid) || verifier.voters.length === 1) return false;
+  return !verifier.isQuorum((voter) => voter !== sid && isServing(states.get(voter)));
+}
+
+/** Whether the StatefulSet keeps some pods, and members have to leave. */
+export function isShrinking(config: EnsembleConfig, wish: SetWish): boolean {
+  return wish.replicas > 0 && mismatchOf(config, wish).surplus.length > 0;
+}
+
+/** What the stop of a pod would do. `wish` is null if the pod does not know the current size. */
 export function effectOfStop(
   config: EnsembleConfig,
   sid: number,
   states: PodStates,
+  wish: SetWish | null,
 ): 'none' | 'all-stop' | 'quorum-lost' {
-  const verifier = makeVerifier(config);
-  const { voters } = verifier;
-  if (!voters.includes(sid)) return 'none';
+  if (!isNeeded(config, sid, states)) return 'none';
+  if (wish !== null && isShrinking(config, wish)) return 'quorum-lost';
+  const { voters } = makeVerifier(config);
   // Of two voters, each is always needed. Only the second can be removed by a scale-down.
-  if (voters.length <= 2 && sid === Math.min(...voters)) return 'none';
+  if (voters.length === 2 && (wish !== null || sid === Math.min(...voters))) return 'none';
   const others = voters.filter((voter) => voter !== sid);
-  if (verifier.isQuorum((voter) => voter !== sid && isServing(states.get(voter)))) return 'none';
   return others.some((voter) => isStaying(states.get(voter))) ? 'quorum-lost' : 'all-stop';
 }
 
@@ -58,11 +73,15 @@ export function mismatchOf(config: EnsembleConfig, wish: SetWish) {
   };
 }
 
-/** The next change, or the reason why there is none yet. There must be a mismatch. */
+/**
+ * The next change, or the reason why there is none yet. There must be a mismatch. `isCurrent` means
+ * that the size cannot be out of date, so the stopping pods within it will return.
+ */
 export function nextChange(
   config: EnsembleConfig,
   wish: SetWish,
   states: PodStates,
+  isCurrent: boolean,
 ): MemberChange | string {
   const { surplus, missing } = mismatchOf(config, wish);
   const { version } = config;
@@ -71,8 +90,10 @@ export function nextChange(
     const running = surplus.filter((sid) => isStaying(states.get(sid)));
     if (running.length > 0) return `${running.map(describe).join(', ')}, and not stopping`;
     const remaining = makeVerifier(surplus.reduce(without, config));
+    const counts = (state: PodState | undefined): boolean =>
+      isServing(state) || (isCurrent && state === 'stopping');
     // One change, because a configuration in between could depend on pods that have stopped.
-    if (remaining.isQuorum((sid) => isServing(states.get(sid)))) {
+    if (remaining.isQuorum((sid) => counts(states.get(sid)))) {
       return { leaving: surplus.map(String), version };
     }
     return `the remaining voters have no quorum: ${remaining.voters.map(describe).join(', ')}`;
