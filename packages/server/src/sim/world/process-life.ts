@@ -90,6 +90,8 @@ export class ProcessLife<M extends Machine> {
   readonly #links = new Map<number, Link>();
   /** Connections that the host has accepted but not yet reported to the machine. */
   readonly #unheard = new Set<Link>();
+  /** Client connections with unsent bytes. */
+  readonly #backlogged = new Set<Output>();
   readonly #listeningPorts = new Set<number>();
   #inbox: Input<M>[] = [];
   #turn: Planned | null = null;
@@ -194,9 +196,10 @@ export class ProcessLife<M extends Machine> {
 
   /** A real socket reports each write that completes, not only the last one. */
   #readBacklogs(): void {
-    for (const { output, endpoint } of this.#clients.values()) {
-      if (output !== null && output.unsentBytes > 0)
-        output.unsentBytes = endpoint?.unsentBytes ?? 0;
+    for (const output of this.#backlogged) {
+      const link = this.#clients.get(output.id);
+      if (link !== undefined) output.unsentBytes = link.endpoint?.unsentBytes ?? 0;
+      if (link === undefined || output.unsentBytes === 0) this.#backlogged.delete(output);
     }
   }
 
@@ -248,6 +251,7 @@ export class ProcessLife<M extends Machine> {
       return;
     }
     output.unsentBytes = endpoint.unsentBytes;
+    if (output.lane === 'client' && output.unsentBytes > 0) this.#backlogged.add(output);
     if (output.pauseReading !== link.isReadingStopped) {
       link.isReadingStopped = output.pauseReading;
       endpoint.stopReading(output.pauseReading);

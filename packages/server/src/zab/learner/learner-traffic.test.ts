@@ -161,6 +161,22 @@ test('one ACK covers the proposals of a sync, and COMMIT_RANGE commits them in o
   assert.deepEqual(unapplied(), [z(2, 4), z(2, 5)]);
 });
 
+test('a follower commits what both it and the leader have synced', () => {
+  const fixture = new LearnerFixture();
+  fixture.serve();
+  for (let counter = 1; counter <= 3; counter++) fixture.hear(PROPOSAL, z(2, counter), 'x');
+  const unapplied = (): number[] => [...fixture.learner.unapplied()].map(({ zxid }) => zxid);
+  fixture.hear(OwnPacket.LEADER_SYNCED, z(2, 2));
+  assert.equal(unapplied().length, 3);
+  fixture.learner.onSynced(z(2, 1));
+  assert.deepEqual(unapplied(), [z(2, 2), z(2, 3)]);
+  fixture.learner.onSynced(z(2, 3));
+  assert.deepEqual([unapplied(), left(fixture)], [[z(2, 3)], '']);
+  fixture.hear(OwnPacket.LEADER_SYNCED, z(2, 4));
+  assert.notEqual(left(fixture), '');
+  assert.deepEqual(unapplied(), [z(2, 3)]);
+});
+
 test('an older leader gets one ACK for each proposal, in order, once it is on disk', () => {
   const fixture = new LearnerFixture();
   fixture.serve();
