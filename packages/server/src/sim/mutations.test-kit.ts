@@ -78,7 +78,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'this.#proposals.add(proposal);',
     replace: `this.#proposals.add(proposal);
         this.#proposals.onAck(this.#host.sid, proposal.zxid);`,
-    property: /^A committed transaction is on the disks of a quorum/,
+    property: /^No packet is sent before|^A committed transaction is on the disks of a quorum/,
     seeds: SEEDS_QUICK,
   },
   {
@@ -102,8 +102,9 @@ export const MUTATIONS: readonly Mutation[] = [
     file: 'zab/leader/early-commit.js',
     find: '(this.#owed.get(sid) ?? 0) > 0',
     replace: 'false',
-    property: /./,
+    property: /^A read does not see a later write/,
     seeds: SEEDS_QUICK,
+    firstSeed: 5,
   },
   {
     rule: 'A joining learner receives all outstanding proposals',

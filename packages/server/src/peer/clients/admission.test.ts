@@ -113,10 +113,10 @@ describe('request_throttle_max_requests', () => {
   it('is not blocked by a client that does not read', () => {
     const fixture = bedWith({ requestsMax: 2 });
     const [slow, client] = [fixture.client(), fixture.client()];
-    slow.create(1, '/big', new Uint8Array(512 * 1024));
+    slow.create(1, '/a');
     fixture.run();
     fixture.disk.isLogStuck = true;
-    slow.create(2, '/a');
+    slow.create(2, '/big', new Uint8Array(512 * 1024));
     for (let xid = 3; xid <= 20; xid++) slow.getData(xid, '/big');
     fixture.run();
     slow.stopReading();
@@ -208,10 +208,10 @@ describe('globalOutstandingLimit', () => {
   it('is not reached by the reads of a client that does not read its replies', () => {
     const fixture = new ServerFixture({ globalOutstandingLimit: 10 });
     const [slow, client] = [fixture.client(), fixture.client()];
-    slow.create(1, '/big', new Uint8Array(512 * 1024));
+    slow.create(1, '/a');
     fixture.run();
     fixture.disk.isLogStuck = true;
-    slow.create(2, '/a');
+    slow.create(2, '/big', new Uint8Array(512 * 1024));
     for (let xid = 3; xid <= 40; xid++) slow.getData(xid, '/big');
     fixture.run();
     slow.stopReading();

@@ -8,18 +8,18 @@
  */
 
 import { OpCode } from '@zabra/protocol';
-import { LIGHT_BYTES, PATIENCE_MS, PIPELINE_LENGTH, READ_BYTES } from '../../ops/base/tuning.ts';
+import * as Tuning from '../../ops/base/tuning.ts';
 import { QUEUE_BYTES_MAX_DEFAULT } from '../../zab/zab-host.ts';
 import type { ThrottleConfig } from '../api/throttle-config.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection, PendingRequest } from './client-connection.ts';
 import { HeldRequests } from './held-requests.ts';
-import { SCANS } from './request-weight.ts';
+import { queuedWork } from './request-weight.ts';
 import { WriteWindow } from './write-window.ts';
 
-type Parts = Pick<ServerContext, 'config' | 'stats' | 'overload' | 'nowMs'>;
+type Parts = Pick<ServerContext, 'config' | 'state' | 'stats' | 'overload' | 'nowMs'>;
 
-const isScan = ({ kind, opcode }: PendingRequest): boolean => kind !== 'order' && SCANS.has(opcode);
+const { LIGHT_BYTES, PATIENCE_MS, PIPELINE_LENGTH, READ_BYTES, UNREAD_BYTES } = Tuning;
 
 export class Admission {
   readonly #server: Parts;
@@ -62,8 +62,7 @@ export class Admission {
   /** Whether the request throttler must hold new requests. */
   get isFull(): boolean {
     const { requestsMax } = this.#config;
-    if (requestsMax === 0) return false;
-    return this.#held.length > 0 || this.#inProcess >= requestsMax;
+    return requestsMax > 0 && (this.#held.length > 0 || this.#inProcess >= requestsMax);
   }
 
   /** Only a few small writes are in flight, so their latency matters more than any throughput. */
@@ -91,7 +90,9 @@ export class Admission {
     if (connection.queue.length >= PIPELINE_LENGTH) connection.pipelinedMs = pending.receivedMs;
     this.#server.stats.queueLength.add(connection.queue.length);
     connection.queuedBytes += pending.bytes;
-    if (isScan(pending)) connection.queuedScanCount++;
+    const { nodes } = this.#server.state.database.tree;
+    if (pending.kind !== 'order') pending.work = queuedWork(pending, nodes);
+    connection.queuedWork += pending.work;
     if (frameBytes > this.#smallBytesMax) this.#largeBytes += frameBytes;
     if (pending.isResting) this.#restingCount++;
     if (pending.kind === 'order') this.#orderedBytes += pending.orderedBytes;
@@ -110,7 +111,7 @@ export class Admission {
     if (pending === undefined) return;
     if (connection.queue.length === 0) this.#busyCount--;
     connection.queuedBytes -= pending.bytes;
-    if (isScan(pending)) connection.queuedScanCount--;
+    connection.queuedWork -= pending.work;
     this.#onLeft(pending);
     if (pending.isResting) this.#restingCount--;
   }
@@ -138,7 +139,7 @@ export class Admission {
     if (connection.queue.length > 0) this.#busyCount--;
     connection.queue.clear();
     connection.queuedBytes = 0;
-    connection.queuedScanCount = 0;
+    connection.queuedWork = 0;
   }
 
   /** The role has ended; its pending requests are dropped without a reply. */
@@ -217,11 +218,11 @@ export class Admission {
    * checked separately, as in ZooKeeper, and no single connection may fill the memory. A connection
    * that uses less than half of an equal share is not blocked by those that exhaust the limit.
    */
-  mustWait({ queue, queuedBytes, queuedScanCount }: ClientConnection): boolean {
+  mustWait({ queue, queuedBytes, queuedWork: work }: ClientConnection): boolean {
     const { globalOutstandingLimit: most } = this.#server.config;
     if (queue.length === 0) return false;
-    // Queued reads cannot be spread over turns once a later write is in flight.
-    if (this.#held.length > most || queuedScanCount >= PIPELINE_LENGTH) return true;
+    // Queued reads cannot wait for their turn or for memory once a later write is in flight.
+    if (this.#held.length > most || work >= UNREAD_BYTES) return true;
     if (queue.length >= PIPELINE_LENGTH && this.#inProcess > this.#window.size) return true;
     if (this.#inProcess > most && 2 * queue.length * this.#busyCount >= most) return true;
     if (queuedBytes > LIGHT_BYTES && this.#server.overload.ledger.isInputShort) return true;

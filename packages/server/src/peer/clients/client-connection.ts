@@ -161,8 +161,8 @@ export class ClientConnection implements Output, Watcher, FrameSink, Holder {
   readonly answers = new AnswerStats();
   /** Memory of the requests in `queue`. */
   queuedBytes = 0;
-  /** The number of reads in `queue` that may visit many znodes. */
-  queuedScanCount = 0;
+  /** The predicted work of its queued reads. */
+  queuedWork = 0;
   /** When its queue last grew to `PIPELINE_LENGTH` or more. */
   pipelinedMs = Number.NEGATIVE_INFINITY;
   wait: number = Wait.NONE;
@@ -378,6 +378,8 @@ export class PendingRequest implements OpRequest {
   readonly frameBytes: number;
   /** The size that is counted while the write is in flight. */
   orderedBytes: number;
+  /** The predicted work, unless it is a write in flight. */
+  work = 0;
   /** The whole reply of a request that was finished before an earlier one; null otherwise. */
   reply: Uint8Array | null = null;
   /** The code of a canned reply. For a write, overrides the code of a refusal unless OK. */

@@ -240,13 +240,26 @@ describe('a client that does not read', () => {
     assert.equal(fixture.server.stats.outstandingRequests, 0);
   });
 
-  it('is closed if its reads before a write exceed the output limit', () => {
+  it('may alternate large reads with writes far beyond the output limit', () => {
     const fixture = new ServerFixture({ clientOutputBytesMax: 4 << 20 });
     const client = fixture.client();
     client.create(1, '/big', HALF_MIB);
     fixture.run();
+    for (let xid = 2; xid < 100; xid += 2) {
+      client.create(xid, `/a${xid}`);
+      client.getData(xid + 1, '/big');
+    }
+    fixture.pass(1000);
+    assert.equal(client.replies().filter(({ err }) => err === 'OK').length, 99);
+    assert.equal(client.closed, '');
+  });
+
+  it('is closed if reads before a write turn out to exceed the output limit', () => {
+    const fixture = new ServerFixture({ clientOutputBytesMax: 4 << 20 });
+    const client = fixture.client();
+    fixture.run();
     fixture.disk.isLogStuck = true;
-    client.create(2, '/a');
+    client.create(2, '/big', HALF_MIB);
     readsOf(client, '/big', 10, 200);
     client.create(300, '/b');
     fixture.run();

@@ -107,7 +107,6 @@ describe('slow reads', () => {
     const fixture = new ServerFixture();
     const [light, ...heavy] = Array.from({ length: 31 }, () => fixture.client());
     assert.ok(light !== undefined);
-    light.create(1, '/large', new Uint8Array(500_000));
     light.create(1, '/small', new Uint8Array(100));
     fixture.run();
     light.replies();
@@ -118,7 +117,11 @@ describe('slow reads', () => {
       ceilingBytes: 8 << 20,
     };
     fixture.pass(200);
+    // The znode does not exist yet, so the reads look small when they arrive.
+    const writer = fixture.client();
     fixture.disk.isLogStuck = true;
+    writer.create(1, '/large', new Uint8Array(500_000));
+    fixture.run();
     for (const client of [...heavy, light]) {
       client.setData(1, '/small', new Uint8Array(100));
       for (let n = 0; n < 5; n++) client.getData(2, client === light ? '/small' : '/large');

@@ -1,17 +1,15 @@
 /**
- * Predicts whether a request will be cheap, without executing it. The prediction only affects the
- * order in which connections are served, so it may be wrong, for example for a malformed request.
+ * Predicts the work of a request without executing it. The prediction only affects when
+ * connections are served, so it may be wrong, for example for a malformed request.
  */
 
 import { JuteReader, OpCode } from '@zabra/protocol';
 import { ENTRY_WORK, LIGHT_READ_BYTES } from '../../ops/base/tuning.ts';
 import type { NodeStore } from '../../tree/node-store.ts';
-import type { ClientConnection } from './client-connection.ts';
+import type { ClientConnection, PendingRequest } from './client-connection.ts';
 
-/** Reads that may visit many znodes. */
-export const SCANS: ReadonlySet<number> = new Set([
-  OpCode.getChildren,
-  OpCode.getChildren2,
+/** Reads whose work is unknown until they run. */
+const SCANS: ReadonlySet<number> = new Set([
   OpCode.getAllChildrenNumber,
   OpCode.getEphemerals,
   OpCode.multiRead,
@@ -24,22 +22,22 @@ const r = new JuteReader();
 /** Whether the next request that the connection would process is small and has a small reply. */
 export function hasLightRequest({ queue, reader }: ClientConnection, nodes: NodeStore): boolean {
   const queued = queue.peek();
-  if (queued?.isResting === true) {
-    r.reset(queued.buffer, queued.start, queued.end);
-    return isLight(queued.opcode, queued.frameBytes, nodes);
-  }
+  if (queued?.isResting === true) return queuedWork(queued, nodes) <= LIGHT_READ_BYTES;
   reader.peek(r);
   const frameBytes = r.int();
   r.int(); // The xid.
-  return isLight(r.int(), frameBytes, nodes);
+  return workOf(r.int(), frameBytes, nodes) <= LIGHT_READ_BYTES;
 }
 
-function isLight(opcode: number, frameBytes: number, nodes: NodeStore): boolean {
-  if (frameBytes > LIGHT_READ_BYTES) return false;
+export function queuedWork(queued: PendingRequest, nodes: NodeStore): number {
+  r.reset(queued.buffer, queued.start, queued.end);
+  return workOf(queued.opcode, queued.frameBytes, nodes);
+}
+
+function workOf(opcode: number, frameBytes: number, nodes: NodeStore): number {
   const isList = opcode === OpCode.getChildren || opcode === OpCode.getChildren2;
-  if (!isList && opcode !== OpCode.getData) return !SCANS.has(opcode);
-  const ref = nodes.find(r.string() ?? '');
-  if (ref === 0) return true;
-  if (isList) return nodes.childCount(ref) * ENTRY_WORK <= LIGHT_READ_BYTES;
-  return nodes.dataBytes(ref) <= LIGHT_READ_BYTES;
+  if (SCANS.has(opcode)) return frameBytes + 2 * LIGHT_READ_BYTES;
+  const ref = isList || opcode === OpCode.getData ? nodes.find(r.string() ?? '') : 0;
+  if (ref === 0) return frameBytes;
+  return Math.max(frameBytes, isList ? nodes.childCount(ref) * ENTRY_WORK : nodes.dataBytes(ref));
 }

@@ -102,7 +102,7 @@ export abstract class RoleHost implements CommitSink {
   serveClients(order: WriteSequencer, epoch: number): void {
     const { kept } = this.parts.clients;
     if ((kept.isKeeping || kept.isInElection) && epoch !== kept.keptEpoch + 1) {
-      this.closeKept(`epoch ${epoch} does not directly follow epoch ${kept.keptEpoch}`);
+      this.closeKept(`this server may have missed events before it rejoined in epoch ${epoch}`);
     }
     kept.serve(order);
   }

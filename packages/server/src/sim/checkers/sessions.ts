@@ -2,6 +2,7 @@
  * Checks what each client observes:
  * - The zxids in replies never decrease.
  * - A read returns the state of the tree as of the zxid in the reply header.
+ * - A read does not see a write that its session sent later.
  * - The result of a write matches the write's transaction.
  * - After a sync, the client sees everything that any client had seen before the sync.
  *
@@ -48,6 +49,7 @@ const MONOTONE = 'A session never sees an older state';
 const KNOWN_STATE = 'The zxid in a reply belongs to a committed state';
 const READ = 'A read returns the state of the tree as of the zxid in the reply header';
 const ACKNOWLEDGED = 'An acknowledged write is committed at or before the zxid in the reply header';
+const EARLIER = 'A read does not see a later write of its session';
 const RESULT = 'Write results match the log';
 const SYNC = 'A read after a sync sees every write that was acknowledged before the sync';
 const UNSENT = 'A request that was never sent has no effect';
@@ -81,6 +83,8 @@ interface Record {
   readonly refused: Set<number>;
   askedCount: number;
   lastZxid: number;
+  /** The state that its last read saw. */
+  readZxid: number;
   isConnected: boolean;
   /** Connected to a server in read-only mode. */
   isReadOnly: boolean;
@@ -113,6 +117,7 @@ export class Sessions {
       refused: new Set(),
       askedCount: 0,
       lastZxid: 0,
+      readZxid: 0,
       isConnected: false,
       isReadOnly: false,
       wantedEphemeral: false,
@@ -246,6 +251,7 @@ export class Sessions {
     const isAfter = () =>
       `${where()}, answered at ${zxidToHex(request.zxid)}, done at ${zxidToHex(zxid)}`;
     expectThat(request.zxid >= zxid, ACKNOWLEDGED, isAfter);
+    expectThat(zxid > record.readZxid, EARLIER, isAfter);
     const isSame = () =>
       `${where()} was answered ${errorName(request.code)}, expected ${errorName(txn.err)}`;
     expectThat(request.code === txn.err || isOfLocal(request, txn), RESULT, isSame);
@@ -279,6 +285,7 @@ export class Sessions {
       return;
     }
     if (record.isReadOnly && !this.#ledger.isCommitted(zxid)) return;
+    record.readZxid = zxid;
     const { history } = this.#ledger.model;
     const node = history.at(path, zxid);
     const wanted = node === null ? ErrorCode.NONODE : ErrorCode.OK;

@@ -41,6 +41,14 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     ...SEEDS,
   },
   {
+    rule: 'A burst of writes leaves no healthy voter behind',
+    file: 'zab/leader/pacing.js',
+    find: 'if (isDue && ackedZxid < zxid && now < untilMs)',
+    replace: 'if (false)',
+    property: PAYS,
+    ...SEEDS,
+  },
+  {
     rule: 'A server whose memory is full accepts deletes',
     file: 'peer/overload/pressure.js',
     find: 'deletion: { demand: Demand.DELETION,',

@@ -20,6 +20,8 @@ export interface Scarcity {
   readonly ceilingBytes: readonly number[];
   /** The size of each member's disk. */
   readonly diskBytes: number;
+  /** How long the syncs of one member take during the flood; 0 if it is as fast as the others. */
+  readonly slowSyncMs: number;
   readonly messageBytes: number;
   readonly vices: readonly ViceName[];
   readonly floodMs: number;
@@ -65,6 +67,7 @@ export function drawScarcityPlan(prng: Prng): [Plan, Scarcity] {
     messageBytes,
     vices: Array.from({ length: 1 + prng.below(4) }, () => prng.pick(VICE_NAMES)),
     floodMs: prng.pick([1500, 3000, 3000, 12_000]),
+    slowSyncMs: voterCount > 1 ? prng.pick([0, 100]) : 0,
   };
   return [plan, scarcity];
 }

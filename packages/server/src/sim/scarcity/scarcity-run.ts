@@ -57,13 +57,18 @@ class Siege {
 
   run(): void {
     const stage = this.#stage;
-    const { messageBytes, floodMs } = this.#scarcity;
+    const { messageBytes, floodMs, slowSyncMs } = this.#scarcity;
     stage.openForResidents();
     const janitor = new Janitor(stage, stage.prng.pick(stage.sids));
     janitor.prepare(messageBytes - REQUEST_BYTES);
     const epoch = stage.status(stage.leaderSid)?.currentEpoch;
     this.#unleash();
+    const { disk, pace, voterCount } = stage.plan;
+    const slow = stage.server(stage.prng.below(voterCount) + 1);
+    const syncUs = slowSyncMs * 1000;
+    if (syncUs > 0) slow.setHealth({ ...disk, syncUsMin: syncUs, syncUsMax: syncUs }, pace);
     stage.run(floodMs);
+    slow.setHealth(disk, pace);
     this.#isOver = true;
     janitor.visit();
     const kept = janitor.list().filter((path) => this.#refused.has(path));

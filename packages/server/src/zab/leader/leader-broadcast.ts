@@ -20,6 +20,7 @@ import { designateLeader } from './designated-leader.ts';
 import { EarlyCommit } from './early-commit.ts';
 import { LearnerHandler } from './learner-handler.ts';
 import { inform, LearnerSync, type LearnerSyncOwner } from './learner-sync.ts';
+import { Pacing } from './pacing.ts';
 import { Proposals } from './proposals.ts';
 
 export interface BroadcastOwner extends LearnerSyncOwner {
@@ -40,6 +41,7 @@ export class LeaderBroadcast {
   readonly #proposals: Proposals;
   readonly #confirmations: Confirmations;
   readonly #early: EarlyCommit;
+  readonly #pacing: Pacing;
   readonly #epoch: number;
   readonly #epochStart: number;
   /** The zxid of the uncommitted reconfiguration. There is at most one (I19). */
@@ -53,6 +55,7 @@ export class LeaderBroadcast {
     this.#sync = new LearnerSync(host, owner);
     this.#confirmations = new Confirmations(host);
     this.#early = new EarlyCommit(host);
+    this.#pacing = new Pacing(host, owner.handlers);
     this.#epoch = epoch;
     this.#epochStart = makeZxid(epoch, 0);
     this.#proposals = new Proposals(this.#epochStart);
@@ -202,8 +205,10 @@ export class LeaderBroadcast {
     this.#commitReady();
   }
 
-  /** Call once per turn, after the ACKs have been counted. See `EarlyCommit`. */
-  reportSynced(): void {
+  /** Call once per turn, after the ACKs have been counted. See `Pacing` and `EarlyCommit`. */
+  tick(): void {
+    if (this.#proposals.count === 0 || this.#pacing.mustWait()) return;
+    this.#commitReady();
     const zxid = Math.min(this.#proposals.ackedBy(this.#host.sid), this.#reconfigZxid - 1);
     if (zxid <= this.#proposals.lastCommitted || this.#isRetired) return;
     for (const handler of this.#owner.handlers.values()) this.#early.report(handler, zxid);
@@ -235,7 +240,7 @@ export class LeaderBroadcast {
   #commitReady(): void {
     // Followers can form a quorum without us, while our unsynced entries pile up in memory.
     if (this.#host.storage.unsyncedBytes > this.#host.limits.queueRoomBytes()) return;
-    while (!this.#owner.isOver && !this.#isRetired) {
+    while (!this.#owner.isOver && !this.#isRetired && !this.#pacing.mustWait()) {
       const proposal = this.#proposals.takeCommitted(this.#host.verifiers);
       if (proposal === null) return;
       const isReconfig = proposal.zxid === this.#reconfigZxid;
@@ -243,6 +248,7 @@ export class LeaderBroadcast {
       for (const handler of this.#owner.handlers.values()) {
         this.#announce(handler, proposal, leaderSid);
       }
+      this.#pacing.onCommitted(proposal);
       this.#host.committedLog.add(proposal);
       this.#host.commits.onCommitted(proposal);
       this.#host.txnLog.onCommitted(proposal.zxid);

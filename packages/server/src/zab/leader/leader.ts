@@ -201,7 +201,7 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
       else if (handler.isSearching) this.#synchronise(handler);
       else this.#connections.stream(handler);
     }
-    this.#broadcast?.reportSynced();
+    this.#broadcast?.tick();
     const fault = this.#disputes.tick();
     if (fault !== null) this.#host.onDiverged(fault);
     const end = fault ?? this.#clock.tick();

@@ -32,7 +32,7 @@ export class LearnerTraffic {
   readonly handOver: LearnerHandOver;
   /** True after UPTODATE. */
   isServing = false;
-  /** Whether reading is paused because the history arrives faster than the disk can store it. */
+  /** Whether reading is paused because transactions arrive faster than the disk stores them. */
   isHeldBack = false;
   /** Whether the role ended with a reconfiguration rather than a leader failure. */
   isReconfigured = false;
@@ -74,16 +74,8 @@ export class LearnerTraffic {
       case PacketType.REVALIDATE:
         return this.#onRevalidated(packet);
       default:
-        return this.onTransaction(packet) ?? this.#whyTooSlow();
+        return this.onTransaction(packet);
     }
-  }
-
-  /** With a slow disk, the quorum commits without us while unsynced entries pile up in memory. */
-  #whyTooSlow(): Outcome {
-    const { storage, limits } = this.#host;
-    if (!this.isServing || storage.unsyncedBytes <= 2 * limits.queueRoomBytes()) return null;
-    const waiting = `${storage.unsyncedBytes} bytes are waiting to be written to disk`;
-    return `${waiting}, more than memory allows (see zabra.memoryLimit)`;
   }
 
   get #hasLease(): boolean {
@@ -154,7 +146,7 @@ export class LearnerTraffic {
     return fault;
   }
 
-  /** Applies back pressure after each transaction of the initial history, which may be long. */
+  /** Call after each packet. Stops reading while too many transactions wait for the disk. */
   holdBack(): void {
     this.isHeldBack = this.#isDiskBehind;
     if (this.isHeldBack) this.#link.pause();

@@ -160,7 +160,8 @@ export class Learner {
           return;
         }
         const fault = this.#traffic?.onPacket(packet) ?? null;
-        if (fault !== null) this.#leave(fault);
+        if (fault === null) this.#traffic?.holdBack();
+        else this.#leave(fault);
         return;
       }
       default:
