@@ -29,6 +29,7 @@ import { nodeHashes } from '../io/hashes.ts';
 import { KerberosAdapter } from '../io/kerberos/kerberos-adapter.ts';
 import type { LogSink } from '../io/logging/log-lines.ts';
 import { Loop, type LoopParts } from '../io/loop.ts';
+import { processTimes } from '../io/process-times.ts';
 import { SocketGate } from '../io/net/socket-gate.ts';
 import { openFileMax, watchOpenFiles } from '../io/open-files.ts';
 import { PageReserve } from '../io/page-reserve.ts';
@@ -123,6 +124,7 @@ export class ServerProcess {
     const { backsUpConfig, directories } = this.#settings.edge;
     if (backsUpConfig) await this.#configs?.backUp().catch(endWith(EXIT_WRITE));
     await this.#openKerberos();
+    this.#peer.ready.processTimes = processTimes;
     await watchOpenFiles((count, countMax) => this.#peer.onOpenFiles(count, countMax));
     await watchDiskSpace(directories, (spaces) => this.#peer.onDiskSpace(spaces));
     this.#freeBytes = watchMemory(this.#settings.edge.memoryLimitBytes, this.#peer);

@@ -4,15 +4,14 @@
  */
 
 import { counterOf, epochOf } from '@zabra/protocol';
-import { counted, sizeText } from '../host/amount-text.ts';
-import { Level } from '../peer/headroom/resource-headroom.ts';
+import { counted } from '../host/amount-text.ts';
 import { WARNING_RATIO } from '../peer/view/parent-limits.ts';
+import { type Finding, findCauses, findingText, isBusy } from './findings.ts';
 import type { LimitRatios, MemberState } from './member-state.ts';
 import { addressOf } from './members.ts';
 
-/** Free disk space should be this multiple of the data size; one snapshot takes the full size. */
-const DISK_FACTOR = 4;
-const DISK_BYTES_MIN = 1 << 30;
+const SHOWS_MORE =
+  'To see more, such as the causes of slow writes, set 4lw.commands.whitelist=srvr,mntr,hash,topc';
 
 /** The alert rules use the same thresholds. */
 const QUOTA_WARNING_RATIO = 0.9;
@@ -26,6 +25,19 @@ export interface Evaluation {
   readonly warnings: readonly string[];
   /** What could not be checked, and why. */
   readonly unchecked: readonly string[];
+  /** The same for people: a line for each reason, and one for all that a setting would show. */
+  readonly notes: readonly string[];
+  /** The text of each is also among the faults or the warnings. */
+  readonly findings: readonly Finding[];
+}
+
+interface Omission {
+  /** Continues with the member's address. */
+  readonly subject: string;
+  readonly address: string;
+  readonly why: string;
+  /** The member does not answer `mntr`. */
+  readonly isSetting: boolean;
 }
 
 export function evaluate(states: readonly MemberState[]): Evaluation {
@@ -34,16 +46,10 @@ export function evaluate(states: readonly MemberState[]): Evaluation {
     const address = addressOf(state.place);
     if (state.role === null) faults.push(`${address} does not serve: ${state.reason}`);
     faults.push(...integrityFaults(state));
-    const { diskFreeBytes, dataBytes, nonVotingCount = 0 } = state;
+    const { nonVotingCount = 0 } = state;
     if (nonVotingCount > 0) {
       const followers = `${counted(nonVotingCount, 'follower')} without a vote`;
       faults.push(`${address} has ${followers}. Add them to the ensemble, or stop them`);
-    }
-    const wanted = Math.max(DISK_BYTES_MIN, DISK_FACTOR * (dataBytes ?? 0));
-    if (diskFreeBytes !== null && diskFreeBytes < wanted) {
-      faults.push(
-        `${address} has ${sizeText(diskFreeBytes)} of disk left, expected ${sizeText(wanted)}`,
-      );
     }
   }
   const isAlone = states.every(({ role }) => role === 'standalone' || role === null);
@@ -58,35 +64,39 @@ export function evaluate(states: readonly MemberState[]): Evaluation {
     const who = wrong.map(([{ place }]) => addressOf(place)).join(', ');
     faults.push(`The data of ${who} differs from that of the others`);
   }
-  const unchecked = states.flatMap((state) => uncheckedOf(state, digest.has(state)));
-  if (isUnseen)
-    unchecked.push('the leader: it was not found. List all members, separated by commas');
+  const omissions = states.flatMap((state) => omissionsOf(state, digest.has(state)));
+  const unseen = isUnseen
+    ? ['the leader: it was not found. List all members, separated by commas']
+    : [];
   const limits = checkLimits(states);
-  const room = checkHeadroom(states);
-  const warnings = [...room.warnings, ...limits.warnings];
-  return { digest, faults: [...faults, ...room.faults, ...limits.faults], warnings, unchecked };
+  const findings = findCauses(states);
+  const textsOf = (isFault: boolean): string[] =>
+    findings.filter((one) => one.isFault === isFault).map(findingText);
+  const isSilent = (one: MemberState): boolean =>
+    one.role !== null && (one.watchCount === null || (isBusy(one) && one.activity === null));
+  return {
+    digest,
+    faults: [...faults, ...textsOf(true), ...roomFaults(states), ...limits.faults],
+    warnings: [...textsOf(false), ...limits.warnings],
+    unchecked: [...omissions.map((one) => omissionText([one])), ...unseen],
+    notes: [
+      ...[...summaryOf(omissions), ...unseen].map((what) => `Not checked: ${what}`),
+      ...(states.some(isSilent) ? [SHOWS_MORE] : []),
+    ],
+    findings,
+  };
 }
 
-function checkHeadroom(states: readonly MemberState[]): Pick<Evaluation, 'faults' | 'warnings'> {
-  const faults: string[] = [];
-  const warnings: string[] = [];
-  for (const { place, room } of states) {
-    if (room === null) continue;
-    const address = addressOf(place);
-    for (const resource of ['memory', 'disk'] as const) {
-      const line = (state: string) =>
-        `${address}: ${resource} is ${state}; see its log for details`;
-      if (room[resource] === Level.LOW) warnings.push(line('low'));
-      if (room[resource] === Level.FULL) faults.push(line('full'));
-    }
-    if (room.isSnapshotFailing) faults.push(`${address} cannot write a snapshot; see its log`);
-  }
+function roomFaults(states: readonly MemberState[]): string[] {
+  const faults = states
+    .filter(({ room }) => room?.isSnapshotFailing === true)
+    .map(({ place }) => `${addressOf(place)} cannot write a snapshot; see its log`);
   if (states.some(({ room }) => room?.isRefusing === true)) {
     faults.push(
       'Writes that grow the data are refused. Delete znodes or add space; see the server logs',
     );
   }
-  return { faults, warnings };
+  return faults;
 }
 
 /** All members have the same data, so each limit is named once, for the member closest to it. */
@@ -128,28 +138,41 @@ function integrityFaults({ place, role, integrity }: MemberState): string[] {
   ];
 }
 
-function uncheckedOf(state: MemberState, isCompared: boolean): string[] {
+/** The omissions must have the same subject and reason. */
+function omissionText(same: readonly Omission[]): string {
+  return `${same[0]?.subject} ${same.map(({ address }) => address).join(', ')}: ${same[0]?.why}`;
+}
+
+function summaryOf(omissions: readonly Omission[]): string[] {
+  const listed = omissions.filter(({ isSetting }) => !isSetting);
+  const reasons = [...new Set(listed.map(({ why }) => why))];
+  return reasons.map((why) => omissionText(listed.filter((one) => one.why === why)));
+}
+
+function omissionsOf(state: MemberState, isCompared: boolean): Omission[] {
   const { place, role, version, integrity, digests } = state;
   if (role === null) return [];
   const address = addressOf(place);
-  const parts: string[] = [];
+  const parts: Omission[] = [];
+  const add = (subject: string, why: string) =>
+    parts.push({ subject, address, why, isSetting: state.watchCount === null });
   if (integrity === null) {
     const isZabra = version?.includes('zabra') === true;
     const silent =
       state.watchCount === null ? 'mntr is not allowed, or has failed' : 'its version is too old';
-    parts.push(`damage on ${address}: ${isZabra ? silent : "Apache's servers do not report it"}`);
+    add('damage on', isZabra ? silent : "Apache's servers do not report it");
   } else if (integrity.scrubState !== 1) {
     const why = integrity.scrubState === 0 ? '(file check) is off' : 'cannot read some files';
-    parts.push(`the files of ${address}: the scrub ${why}`);
+    add('the files of', `the scrub ${why}`);
   } else if (integrity.scrubPassCount === 0) {
-    parts.push(`the files of ${address}: the scrub has not completed a pass yet`);
+    add('the files of', 'the scrub has not completed a pass yet');
   }
   if (!isCompared && role !== 'standalone') {
     const why =
       digests.size === 0
         ? 'the word "hash" is not allowed, digests are off, or no digest is recorded yet'
         : 'no other member has a digest at the same zxid';
-    parts.push(`the data of ${address}: ${why}`);
+    add('the data of', why);
   }
   return parts;
 }

@@ -4,6 +4,7 @@
  * the result contains the reason.
  */
 
+import { setTimeout as pause } from 'node:timers/promises';
 import type { ConnectionOptions } from 'node:tls';
 import type { ActivityReport } from '../peer/view/activity-report.ts';
 import { askWord, parseSrvr } from './four-letter-word.ts';
@@ -16,9 +17,12 @@ export interface MemberActivity {
   readonly report: ActivityReport | null;
   /** Why there is no report; null when there is one. */
   readonly reason: string | null;
+  /** Requests per second, from `srvr`. Set only by `withRate`, and only without a report. */
+  readonly requests?: number;
 }
 
 const ASK_MS_MAX = 3000;
+const RATE_MS = 1000;
 const NOT_ENABLED = 'is not in the whitelist';
 const NOT_SERVING = 'it is not serving clients';
 
@@ -42,6 +46,26 @@ export async function askActivity(
   } catch (error) {
     return { address, role, report: null, reason: (error as Error).message };
   }
+}
+
+/** For a member that serves but has no report, measures the request rate with `srvr`. */
+export async function withRate(
+  member: MemberActivity,
+  { host, port }: MemberPlace,
+  tls: ConnectionOptions | null,
+): Promise<MemberActivity> {
+  if (member.report !== null || member.role === null) return member;
+  const count = async () => {
+    const answer = parseSrvr(await askWord(host, port, 'srvr', ASK_MS_MAX, tls).catch(() => ''));
+    return { received: answer.mode === null ? NaN : answer.receivedCount, atMs: performance.now() };
+  };
+  const first = await count();
+  await pause(RATE_MS);
+  const second = await count();
+  // The second `srvr` counts itself. A restart or `srst` resets the counter.
+  const received = second.received - first.received - 1;
+  const requests = Math.round((received * 100_000) / (second.atMs - first.atMs)) / 100;
+  return requests >= 0 ? { ...member, requests } : member;
 }
 
 async function reportOf(

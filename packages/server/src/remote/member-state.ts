@@ -7,7 +7,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ConnectionOptions } from 'node:tls';
 import { formatHostPort, isSameHost } from '@zabra/protocol';
+import type { ActivityReport } from '../peer/view/activity-report.ts';
 import { askWord, parseSrvr, parseZxid } from './four-letter-word.ts';
+import { accountsOf, type MemberTiming, type MemoryAccount, timingOf } from './member-timing.ts';
 import type { MemberPlace } from './members.ts';
 
 interface Integrity {
@@ -40,6 +42,8 @@ interface Figures {
   /** The used fraction of the memory for data and watches. */
   readonly memoryRatio: number | null;
   readonly diskHeadroomBytes: number | null;
+  readonly accounts: readonly MemoryAccount[];
+  readonly evictedCount: number | null;
 }
 
 export interface MemberState {
@@ -64,6 +68,11 @@ export interface MemberState {
   readonly room: Room | null;
   /** Absent while the member is not serving. */
   readonly figures?: Figures;
+  readonly timing?: MemberTiming;
+  /** Set by `followUp`: the member is behind the leader, and has not caught up in time. */
+  readonly isLagging?: boolean;
+  /** Set by `followUp`; null unless the member is busy and reports its clients. */
+  readonly activity?: ActivityReport | null;
   /** Why the member is not serving; empty if it is. */
   readonly reason: string;
 }
@@ -155,7 +164,8 @@ export async function askMember(place: MemberPlace, options: AskOptions): Promis
     integrity: integrityOf(facts),
     limits: limitsOf(facts),
     room: roomOf(facts),
-    figures: { ...counts, ...figuresOf(number) },
+    figures: { ...counts, ...figuresOf(number), accounts: accountsOf(facts) },
+    timing: timingOf(facts),
     reason: '',
   };
 }
@@ -166,6 +176,7 @@ function figuresOf(number: (name: string) => number | null) {
     ephemeralCount: number('ephemerals_count'),
     memoryRatio: capacity > 0 ? (number('zabra_memory_used_bytes') ?? 0) / capacity : null,
     diskHeadroomBytes: number('zabra_disk_headroom_bytes'),
+    evictedCount: number('zabra_evicted_clients'),
   };
 }
 

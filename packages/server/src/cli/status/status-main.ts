@@ -8,6 +8,7 @@ import fs from 'node:fs';
 import process from 'node:process';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Command } from 'commander';
+import { followUp } from '../../remote/follow-up.ts';
 import { askMembers } from '../../remote/member-state.ts';
 import { findMembers, type MemberPlace } from '../../remote/members.ts';
 import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
@@ -70,7 +71,8 @@ export async function reportMembers(
   members: readonly MemberPlace[],
   flags: StatusFlags,
 ): Promise<void> {
-  const states = await askMembers(members, wordTlsOf(flags), Number(flags.adminPort));
+  const tls = wordTlsOf(flags);
+  const states = await followUp(await askMembers(members, tls, Number(flags.adminPort)), tls);
   const evaluation = evaluate(states);
   const text = flags.json ? statusJson(states, evaluation) : statusTable(states, evaluation);
   if (flags.watch && process.stdout.isTTY) writeUnescaped(process.stdout, CLEAR);

@@ -51,7 +51,7 @@ describe('evaluate', () => {
     [
       'a disk that is soon full',
       [member(1, { diskFreeBytes: GIB / 2 }), member(2), member(3)],
-      [/^zk1:2181 has 512.0 MiB of disk left, expected 1.0 GiB$/],
+      [/zk1:2181.* has 512.0 MiB of disk left, expected 1.0 GiB/],
     ],
     [
       'whose data differs, at a zxid that all have',
@@ -121,6 +121,14 @@ it('reports what it could not check', () => {
     'damage on zk4:2181: mntr is not allowed, or has failed',
   ]);
   assert.match(statusTable(states, evaluation), /^Not checked: damage on zk1:2181/m);
+});
+
+it('names the setting in one line if the members answer only srvr', () => {
+  const silent = { watchCount: null, dataBytes: null, diskFreeBytes: null, digests: new Map() };
+  const states = [1, 2, 3].map((sid) => member(sid, silent));
+  const evaluation = evaluate(states);
+  assert.match(statusTable(states, evaluation), /\n\n[^\n]*4lw\.commands\.whitelist=\S+\n$/);
+  assert.equal(evaluation.unchecked.length, 6);
 });
 
 it('statusJson reports the same as JSON', () => {

@@ -22,7 +22,7 @@ const HEAD = [
 const RIGHT = [4, 5, 6, 7, 8];
 
 export function statusTable(states: readonly MemberState[], evaluation: Evaluation): string {
-  const { digest, faults, warnings, unchecked } = evaluation;
+  const { digest, faults, warnings, notes } = evaluation;
   const rows = states.map((state) => {
     const { place, version, role, zxid, clientCount, watchCount, dataBytes } = state;
     const isServing = role !== null;
@@ -39,22 +39,12 @@ export function statusTable(states: readonly MemberState[], evaluation: Evaluati
       digest.get(state) ?? '-',
     ];
   });
-  const silent = states.some(({ role, watchCount }) => role !== null && watchCount === null);
-  const hint = silent
-    ? 'To see the values shown as "-", set 4lw.commands.whitelist=srvr,mntr,hash\n'
-    : '';
-  const said = [
-    ...faults,
-    ...warnings.map((what) => `Warning: ${what}`),
-    ...unchecked.map((what) => `Not checked: ${what}`),
-  ]
-    .map((line) => `${line}\n`)
-    .join('');
-  return columns([HEAD, ...rows], RIGHT) + (said + hint === '' ? '' : `\n${said}${hint}`);
+  const said = [...faults, ...warnings.map((what) => `Warning: ${what}`), ...notes];
+  return columns([HEAD, ...rows], RIGHT) + (said.length === 0 ? '' : `\n${said.join('\n')}\n`);
 }
 
 export function statusJson(states: readonly MemberState[], evaluation: Evaluation): string {
-  const { digest, faults, warnings, unchecked } = evaluation;
+  const { digest, faults, warnings, unchecked, findings } = evaluation;
   const members = states.map((state) => {
     const { place, version, role, zxid, clientCount, watchCount } = state;
     const { dataBytes, diskFreeBytes, reason } = state;
@@ -62,6 +52,6 @@ export function statusJson(states: readonly MemberState[], evaluation: Evaluatio
     const at = { sid: place.sid, address: addressOf(place) };
     return { ...at, ...facts, zxid: `0x${zxidToHex(zxid)}`, digest: digest.get(state) ?? null };
   });
-  const status = { ok: faults.length === 0, members, faults, warnings, unchecked };
+  const status = { ok: faults.length === 0, members, faults, warnings, unchecked, findings };
   return `${JSON.stringify(status, null, 2)}\n`;
 }

@@ -9,7 +9,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { WINDOW_MS } from '../../peer/context/activity.ts';
 import { type Order, ROWS_MAX } from '../../peer/view/activity-report.ts';
 import { mergeActivity } from '../../remote/ensemble-activity.ts';
-import { askActivity } from '../../remote/member-activity.ts';
+import { askActivity, withRate } from '../../remote/member-activity.ts';
 import { findMembers } from '../../remote/members.ts';
 import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
 import { writeUnescaped } from '../terminal/escaping.ts';
@@ -63,7 +63,7 @@ async function show(servers: string, flags: TopFlags): Promise<void> {
   const tls = wordTlsOf(flags);
   let places = await findMembers(servers, flags);
   for (let count = 1; ; count++) {
-    const members = await Promise.all(places.map((place) => askActivity(place, tls)));
+    const members = await Promise.all(places.map(async (place) => withRate(await askActivity(place, tls), place, tls)));
     const activity = mergeActivity(members, sort, limit);
     if (refreshes && isScreen) writeUnescaped(process.stdout, CLEAR);
     process.stdout.write(json ? `${JSON.stringify(activity)}\n` : topTables(activity));

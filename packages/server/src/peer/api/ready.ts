@@ -143,6 +143,8 @@ export class Ready {
   flushLinks: () => void = () => undefined;
   /** Set by drivers that run in real time: for how long the current turn has run, in ms. */
   turnMs: () => number = () => 0;
+  /** Only for metrics. A driver that has a process of its own sets it. */
+  processTimes: () => ProcessTimes = () => ({ cpuMs: 0, busyMs: 0 });
 
   /** Marks an output as having something for the driver to do this turn. */
   touch(output: Output): void {
@@ -169,4 +171,11 @@ export class Ready {
     if (this.events.length > 0) this.events.length = 0;
     this.wantsTurn = false;
   }
+}
+
+/** Totals since the start of the process. */
+export interface ProcessTimes {
+  readonly cpuMs: number;
+  /** The time in which the event loop was not waiting for input. */
+  readonly busyMs: number;
 }

@@ -71,8 +71,6 @@ export class ServerContext {
   #loadAtMs = 0;
   #snapshotLoadedAtMs = -1;
   #logQueueMs = 0;
-  /** The last zxid included in the log write statistics. */
-  #countedZxid = 0;
   /** Timestamp of the last proposal received that is not yet on disk, ms; 0 for none. */
   proposedMs = 0;
   /** Zxid of the snapshot being written; ZXID_NONE once it is complete. */
@@ -242,9 +240,9 @@ export class ServerContext {
   #countLogWrite(): void {
     const { stats, clock, disk } = this;
     const { lastLoggedZxid } = disk;
-    const count = lastLoggedZxid - this.#countedZxid;
-    const isOneEpoch = count > 0 && epochOf(lastLoggedZxid) === epochOf(this.#countedZxid);
-    this.#countedZxid = lastLoggedZxid;
+    const count = lastLoggedZxid - stats.submittedZxid;
+    const isOneEpoch = count > 0 && epochOf(lastLoggedZxid) === epochOf(stats.submittedZxid);
+    stats.submittedZxid = lastLoggedZxid;
     if (isOneEpoch) stats.logBatchSize.add(count);
     const hasWaited = this.#logDoneMs === clock.nowMs;
     this.#logQueueMs = hasWaited ? Math.round(clock.nowMs - this.#logWriteAtMs) : 0;

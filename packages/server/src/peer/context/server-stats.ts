@@ -52,6 +52,8 @@ export class ServerStats {
   readonly logBatchSize = new Summary();
   readonly logQueueMs = new Summary();
   readonly logTotalMs = new Summary();
+  /** The last zxid that was handed to the disk. */
+  submittedZxid = 0;
   /** Time from a transaction's timestamp until it is applied, received or acknowledged here. */
   readonly propagationMs = new Summary();
   readonly proposalMs = new Summary();

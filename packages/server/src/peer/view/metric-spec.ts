@@ -7,6 +7,8 @@ import type { Headroom } from '../headroom/headroom.ts';
 import type { IntegrityView } from './integrity.ts';
 import type { LimitMonitor } from './limit-monitor.ts';
 
+type Timing = Record<'stageMs' | 'delayMs' | 'loadRatio' | 'roundTripMs', NumberSet>;
+
 export interface MetricView {
   readonly server: Pick<ServerContext, 'state' | 'disk' | 'pace'>;
   readonly stats: ServerStats;
@@ -22,6 +24,7 @@ export interface MetricView {
   readonly integrity: Pick<IntegrityView, keyof IntegrityView>;
   readonly headroom: Headroom;
   readonly limits: Pick<LimitMonitor, 'quotas' | 'quotaRefusals' | 'sequences' | 'lists'>;
+  readonly timing: Readonly<Timing>;
   readonly uptimeMs: number;
   readonly quorumSize: number;
   readonly learnerCount: number;

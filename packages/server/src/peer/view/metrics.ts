@@ -21,6 +21,7 @@ import {
   viewCounter,
 } from './metric-spec.ts';
 import { PIPELINE_METRICS } from './pipeline-metrics.ts';
+import { TIMING_METRICS } from './timing-metrics.ts';
 
 export interface MetricRow {
   readonly name: string;
@@ -338,6 +339,7 @@ export const METRICS: readonly MetricSpec[] = [
   ...INTEGRITY_METRICS,
   ...HEADROOM_METRICS,
   ...LIMIT_METRICS,
+  ...TIMING_METRICS,
   ...PIPELINE_METRICS,
 ];
 

@@ -20,6 +20,7 @@ import { LimitMonitor } from './limit-monitor.ts';
 import { ListView } from './list-view.ts';
 import type { MetricView } from './metric-spec.ts';
 import { type MetricRow, readMetrics } from './metrics.ts';
+import { RecentTiming } from './recent-timing.ts';
 import { ReportGuard } from './report-guard.ts';
 
 /** A leader sends at least every half tick. A learner that misses four packets is out of sync. */
@@ -35,6 +36,7 @@ export class PeerView implements AdminView, MetricView {
   readonly guard: ReportGuard;
   readonly integrity: IntegrityView;
   readonly limits: LimitMonitor;
+  readonly timing: RecentTiming;
   readonly traceMask: TraceMask = { hi: 0, lo: TRACE_MASK_DEFAULT };
   #servingSinceMs = -1;
 
@@ -45,6 +47,7 @@ export class PeerView implements AdminView, MetricView {
     this.lists = new ListView(server, clients);
     this.integrity = new IntegrityView(server);
     this.limits = new LimitMonitor(server);
+    this.timing = new RecentTiming(server, () => this.observers?.handlers.values() ?? this.#learners);
     this.guard = new ReportGuard(server);
   }
 
@@ -103,6 +106,7 @@ export class PeerView implements AdminView, MetricView {
   /** Once a turn. */
   tick(): void {
     this.limits.tick();
+    this.timing.tick(this.serving);
     this.stats.activity.tick(this.server.nowMs());
     if (!this.serving && !this.isReadOnly) this.#servingSinceMs = -1;
     else if (this.#servingSinceMs < 0) this.#servingSinceMs = this.server.nowMs();

@@ -22,6 +22,7 @@ import type {
   ZabLimits,
 } from '../zab-host.ts';
 import { type LearnerBody, SnapshotBody } from './learner-body.ts';
+import { RoundTrips } from './round-trips.ts';
 import { WaitingPackets } from './waiting-packets.ts';
 
 /** The factor by which the queue limit is raised while a learner synchronizes. */
@@ -88,6 +89,7 @@ export class LearnerHandler implements LearnerOwner {
   grantedMs: number = Number.NEGATIVE_INFINITY;
   readonly traffic: LearnerTraffic;
   readonly hearing = new Hearing();
+  readonly roundTrips = new RoundTrips();
   /** The deadline for the learner's current step. */
   deadlineMs: number;
   /** Until this time, the learner counts as live even if it is not in sync. */
@@ -260,6 +262,7 @@ export class LearnerHandler implements LearnerOwner {
   /** The learner has answered the PING that we sent at `pingedMs`. */
   onAnswered(pingedMs: number, nowMs: number): void {
     if (this.pingedMs <= this.unackedSinceMs && this.hasLease) this.inTransitMs = nowMs;
+    if (pingedMs > this.pingedMs) this.roundTrips.add(nowMs - pingedMs);
     this.pingedMs = Math.max(this.pingedMs, pingedMs);
   }
 

@@ -1,0 +1,110 @@
+/** Tests the rules that name causes, with a table of measurements. */
+
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { findCauses } from './findings.ts';
+import type { MemberState } from './member-state.ts';
+import { accountsOf, timingOf } from './member-timing.ts';
+
+interface Measured extends Partial<MemberState> {
+  readonly sync?: number;
+  readonly pause?: number;
+  readonly busy?: number;
+  readonly cpu?: number;
+  /** To member 1, the leader. */
+  readonly trip?: number;
+}
+
+function statesOf(members: readonly Measured[]): MemberState[] {
+  const trips = Object.fromEntries(members.slice(1).map((one, at) => [at + 2, one.trip ?? 1]));
+  return members.map(({ sync = 2, pause = 0, busy = 0.1, cpu = 0.1, ...facts }, index) => ({
+    place: { sid: index + 1, host: `zk${index + 1}`, port: 2181 },
+    version: null,
+    role: index === 0 ? 'leader' : 'follower',
+    zxid: 100,
+    clientCount: 1,
+    watchCount: 0,
+    dataBytes: 1000,
+    diskFreeBytes: 2 ** 36,
+    digests: new Map(),
+    integrity: null,
+    limits: null,
+    room: null,
+    reason: '',
+    timing: {
+      stageMs: {},
+      delayMs: { sync, pause },
+      loadRatio: { busy, cpu },
+      roundTripMs: index === 0 ? trips : {},
+    },
+    ...facts,
+  }));
+}
+
+/** One client, and the member's total. */
+function traffic(requests: number, total: number, replyBytes = 0): Measured {
+  const rates = { requests, requestBytes: 0, replyBytes };
+  const client = { address: '10.0.0.7:5000', user: null, operation: 'getData', path: null };
+  const lists = { hosts: [], paths: [], clients: [{ ...client, ...rates }] };
+  const head = { windowMs: 2000, showsPaths: false, total: { ...rates, requests: total } };
+  return { busy: 0.9, activity: { ...head, ...lists } };
+}
+
+const room = (memory: number, disk: number): Measured => ({
+  room: { memory, disk, isRefusing: false, isSnapshotFailing: false },
+});
+const NOISY = { sync: 45, pause: 25, trip: 60, busy: 0.7 };
+
+/** A finding is `cause sid`, with `!` if it is a fault. */
+const ROWS: readonly (readonly [name: string, members: Measured[], findings: string[]])[] = [
+  ['a healthy ensemble', [{}, {}, {}], []],
+  ['a machine that is busy for all members', [NOISY, NOISY, { ...NOISY, sync: 90 }], []],
+  ['a slow disk', [{}, { sync: 48 }, {}], ['slow-disk 2']],
+  ['two slow disks', [{ sync: 48 }, { sync: 48 }, {}], ['slow-disk 1', 'slow-disk 2']],
+  ['a disk that is slower, but fast enough', [{ sync: 0.2 }, { sync: 19 }, { sync: 0.2 }], []],
+  ['a single server with an ordinary disk', [{ sync: 48 }], []],
+  ['a single server with a very slow disk', [{ sync: 100 }], ['slow-disk 1']],
+  ['syncs and round trips that pauses explain', [{}, { sync: 30, trip: 30, pause: 15 }, {}], []],
+  ['a slow link', [{}, {}, { trip: 40 }], ['slow-link 3']],
+  ['slow links to the leader', [{}, { trip: 120 }, { trip: 130 }], ['slow-link 1']],
+  ['members that are equally far apart', [{}, { trip: 40 }, { trip: 50 }], []],
+  ['a starved follower', [{}, { pause: 90, sync: 300, trip: 300 }, {}], ['starved-process 2']],
+  ['a starved leader', [{ pause: 150 }, { trip: 160 }, { trip: 160 }], ['starved-process 1']],
+  ['pauses from its own work', [{}, { pause: 90, cpu: 0.9 }, {}], []],
+  ['a flood of requests', [{}, { ...traffic(9000, 9500), pause: 40 }, {}], ['flooding-client 2']],
+  ['a flood of bytes', [traffic(50, 900, 50 << 20), {}, {}], ['flooding-client 1']],
+  ['a fast client of an idle member', [{ ...traffic(9000, 9000), busy: 0.2 }, {}, {}], []],
+  ['a busy member with many clients', [traffic(9000, 90_000), {}, {}], []],
+  ['a modest client of a busy member', [traffic(300, 300), {}, {}], []],
+  ['a backlog, which delays PINGs', [{}, { isLagging: true, trip: 4000 }], ['lagging-member 2']],
+  ['lag from a slow disk', [{}, { isLagging: true, sync: 900 }, {}], ['slow-disk 2']],
+  ['low and full memory', [room(1, 0), room(2, 0), room(0, 0)], ['low-memory 1', 'low-memory 2!']],
+  ['low and full disks', [room(0, 1), room(0, 2)], ['low-disk 1', 'low-disk 2!']],
+  ['a small, slow disk', [{}, { diskFreeBytes: 1e6, sync: 48 }], ['slow-disk 2', 'low-disk 2!']],
+  ['a member that does not serve', [{}, { role: null, sync: 900 }, {}], []],
+];
+
+for (const [name, members, expected] of ROWS) {
+  it(`finds ${expected.join(', ') || 'nothing'} for ${name}`, () => {
+    assert.deepEqual(
+      findCauses(statesOf(members)).map((one) => `${one.cause} ${one.sid}${one.isFault ? '!' : ''}`),
+      expected,
+    );
+  });
+}
+
+it('reads keyed gauges, and ignores those that a znode name imitates', () => {
+  const facts = new Map([
+    ['sync_zabra_delay_ms', '1.5'],
+    ['cnt_pause_zabra_delay_ms_write_per_namespace', '900'],
+    ['data_zabra_memory_account_bytes', '10'],
+    ['data_zabra_memory_account_cap_bytes', '40'],
+    ['novel_zabra_memory_account_bytes', '7'],
+  ]);
+  assert.deepEqual(timingOf(facts).delayMs, { sync: 1.5 });
+  assert.deepEqual(accountsOf(facts), [
+    { name: 'data', bytes: 10, capBytes: 40 },
+    { name: 'novel', bytes: 7, capBytes: null },
+  ]);
+  assert.deepEqual(accountsOf(new Map()), []);
+});
