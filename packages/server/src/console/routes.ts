@@ -5,7 +5,7 @@ import type { Visitors } from './access/visitors.ts';
 import type { Fields } from './api/fields.ts';
 import type { Job } from './api/job.ts';
 import { Refusal } from './api/refusal.ts';
-import type { Api, ConsoleInfo, Draft, RouteName } from './api/shapes.ts';
+import type { Api, ChangeFilter, ConsoleInfo, Draft, RouteName } from './api/shapes.ts';
 import { busiest } from './clients/busiest.ts';
 import { ClientDirectory } from './clients/client-directory.ts';
 import { Locks } from './clients/locks.ts';
@@ -49,6 +49,7 @@ const EDITS: readonly string[] = [
   'delete',
   'import',
   'restore',
+  'undo',
 ] satisfies RouteName[];
 /** Routes that read a whole subtree or the whole history. */
 const LONG: readonly string[] = [
@@ -59,6 +60,7 @@ const LONG: readonly string[] = [
   'import',
   'history',
   'restore',
+  'undo',
 ] satisfies RouteName[];
 const LONG_COUNT_MAX = 3;
 
@@ -168,14 +170,25 @@ function historyRoutes(history: History | null) {
   return {
     history: ({ access, fields, job }) => {
       const wish = { cursor: fields.text('until'), isOne: fields.flag('isOne') };
-      return required().changes(access, fields.path, wish, job);
+      return required().changes(access, fields.path, { ...wish, filter: filterOf(fields) }, job);
     },
+    undo: ({ access, fields, job }) =>
+      required().undo(access, fields.path, fields.text('cursor'), job),
     restore: ({ access, fields, job }) => {
       const what = { beforeZxid: fields.text('beforeZxid'), deleter: fields.text('deleter') };
       const wish = { path: fields.path, isDryRun: fields.flag('isDryRun'), ...what };
       return required().restore(access, wish, job);
     },
   } satisfies Partial<VisitorRoutes>;
+}
+
+function filterOf(fields: Fields): ChangeFilter {
+  const kinds = ['created', 'changed', 'acl', 'deleted'] as const;
+  return {
+    ...(fields.has('kind') && { kind: fields.choice('kind', kinds) }),
+    ...(fields.has('fromMs') && { fromMs: fields.integer('fromMs') }),
+    ...(fields.has('toMs') && { toMs: fields.integer('toMs') }),
+  };
 }
 
 function draftOf(fields: Fields): Draft {

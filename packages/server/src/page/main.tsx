@@ -64,7 +64,7 @@ function Console() {
       </header>
       <main class="stack">
         <StatusOf of={reply} />
-        {info !== null && view === 'ensemble' && <EnsembleView />}
+        {info !== null && view === 'ensemble' && <EnsembleView path={path} />}
         {info !== null && view === 'tree' && <TreeView path={path} info={info} />}
         {info !== null && view === 'clients' && <ClientsView />}
         {info !== null && view === 'history' && <HistoryView path={path} info={info} />}

@@ -87,7 +87,9 @@ const ROWS: readonly (readonly [name: string, members: Measured[], findings: str
 for (const [name, members, expected] of ROWS) {
   it(`finds ${expected.join(', ') || 'nothing'} for ${name}`, () => {
     assert.deepEqual(
-      findCauses(statesOf(members)).map((one) => `${one.cause} ${one.sid}${one.isFault ? '!' : ''}`),
+      findCauses(statesOf(members)).map(
+        (one) => `${one.cause} ${one.sid}${one.isFault ? '!' : ''}`,
+      ),
       expected,
     );
   });

@@ -63,7 +63,9 @@ async function show(servers: string, flags: TopFlags): Promise<void> {
   const tls = wordTlsOf(flags);
   let places = await findMembers(servers, flags);
   for (let count = 1; ; count++) {
-    const members = await Promise.all(places.map(async (place) => withRate(await askActivity(place, tls), place, tls)));
+    const members = await Promise.all(
+      places.map(async (place) => withRate(await askActivity(place, tls), place, tls)),
+    );
     const activity = mergeActivity(members, sort, limit);
     if (refreshes && isScreen) writeUnescaped(process.stdout, CLEAR);
     process.stdout.write(json ? `${JSON.stringify(activity)}\n` : topTables(activity));

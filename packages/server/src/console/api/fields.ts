@@ -14,6 +14,10 @@ export class Fields {
     }
   }
 
+  has(name: string): boolean {
+    return this.#values[name] !== undefined;
+  }
+
   text(name: string): string {
     const value = this.#values[name];
     return typeof value === 'string' ? value : refuse(name, 'text');

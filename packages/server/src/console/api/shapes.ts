@@ -4,6 +4,11 @@
  * number would round them.
  */
 
+import type { Finding } from '../../remote/findings.ts';
+import type { MemoryAccount } from '../../remote/member-timing.ts';
+
+export type { Finding };
+
 export type Compression = 'none' | 'gzip' | 'zlib';
 
 /** A znode's data in the form in which it is edited. Binary data is hexadecimal. */
@@ -88,6 +93,15 @@ export interface CopyResult {
   readonly examples: readonly string[];
 }
 
+/** The mean time of a write that a member's client sends. The stages add up to the total. */
+export interface WriteLatency {
+  readonly queueMs: number;
+  readonly syncMs: number;
+  readonly quorumMs: number;
+  readonly applyMs: number;
+  readonly totalMs: number;
+}
+
 export interface MemberRow {
   readonly address: string;
   readonly sid: number | null;
@@ -102,6 +116,15 @@ export interface MemberRow {
   readonly dataBytes: number | null;
   readonly memoryRatio: number | null;
   readonly diskHeadroomBytes: number | null;
+  readonly latency: WriteLatency | null;
+  /** The time of one sync of the member's own log. */
+  readonly syncMs: number | null;
+  readonly pauseMs: number | null;
+  readonly busyRatio: number | null;
+  /** A learner's link to the member that serves it. */
+  readonly link: { readonly to: string; readonly roundTripMs: number } | null;
+  readonly accounts: readonly MemoryAccount[];
+  readonly evictedCount: number | null;
 }
 
 /** Null stands for a value that no member reported. */
@@ -111,6 +134,12 @@ export interface Sample {
   readonly writes: number | null;
   readonly clients: number | null;
   readonly znodes: number | null;
+  /** Of the slowest member. */
+  readonly latencyMs: number | null;
+  /** By address. */
+  readonly members: Readonly<
+    Record<string, Readonly<Record<'requests' | 'clients' | 'latencyMs' | 'syncMs', number | null>>>
+  >;
 }
 
 export interface TimelineEvent {
@@ -120,12 +149,15 @@ export interface TimelineEvent {
   readonly text: string;
   /** True if the member recorded the event; false if the console detected it by polling. */
   readonly isReported: boolean;
+  /** The member became the leader. */
+  readonly isElection: boolean;
 }
 
 export interface EnsembleState {
   readonly members: readonly MemberRow[];
   readonly faults: readonly string[];
   readonly warnings: readonly string[];
+  readonly findings: readonly Finding[];
   readonly notes: readonly string[];
   readonly samples: readonly Sample[];
   /** Newest first. */
@@ -208,6 +240,13 @@ export interface HistoryRow {
   readonly belowCount: number;
 }
 
+/** Both ends of the period are included. */
+export interface ChangeFilter {
+  readonly kind?: HistoryRow['kind'];
+  readonly fromMs?: number;
+  readonly toMs?: number;
+}
+
 export interface HistoryPage {
   /** Newest first. */
   readonly rows: readonly HistoryRow[];
@@ -256,7 +295,9 @@ export interface Api {
   session: [{ readonly alias: string }, { readonly ephemerals: PathList; watches: PathList }];
   locks: [Nothing, { readonly locks: readonly Lock[]; readonly notes: readonly string[] }];
   lock: [At, Lock];
-  history: [At<{ readonly until: string; readonly isOne: boolean }>, HistoryPage];
+  history: [At<ChangeFilter & { readonly until: string; readonly isOne: boolean }>, HistoryPage];
+  /** Reverts the change at `cursor` in the history of `path`. */
+  undo: [At<{ readonly cursor: string }>, null];
   /**
    * With an empty `deleter`, restores the state before the transaction. Otherwise it undoes the
    * recursive deletion that ended with that transaction, by one session (its alias) or by `all`.

@@ -4,6 +4,7 @@ import { epochOf } from '@zabra/protocol';
 import type { MemberState } from '../../remote/member-state.ts';
 import { addressOf } from '../../remote/members.ts';
 import type { Sample } from '../api/shapes.ts';
+import { latencyOf } from './write-latency.ts';
 
 export interface Poll {
   readonly timeMs: number;
@@ -13,12 +14,21 @@ export interface Poll {
 export function sampleOf(before: Poll, now: Poll): Sample {
   const perSecond = (count: number): number => (count * 1000) / (now.timeMs - before.timeMs || 1);
   const serving = now.states.filter(({ role }) => role !== null);
-  const received = serving.flatMap(({ place, figures }) => {
-    const earlier = before.states.find((one) => addressOf(one.place) === addressOf(place));
-    const count = (figures?.receivedCount ?? NaN) - (earlier?.figures?.receivedCount ?? NaN);
-    // A server restart or `srst` resets the counter.
-    return count >= 0 ? count : [];
+  const members = serving.map((state) => {
+    const address = addressOf(state.place);
+    const earlier = before.states.find(({ place }) => addressOf(place) === address);
+    const count = (state.figures?.receivedCount ?? NaN) - (earlier?.figures?.receivedCount ?? NaN);
+    const values = {
+      // A server restart or `srst` resets the counter.
+      requests: count >= 0 ? perSecond(count) : null,
+      clients: state.clientCount,
+      latencyMs: latencyOf(state, now.states)?.totalMs ?? null,
+      syncMs: state.timing?.delayMs['sync'] ?? null,
+    };
+    return [address, values] as const;
   });
+  const requests = members.flatMap(([, values]) => values.requests ?? []);
+  const latencies = members.flatMap(([, values]) => values.latencyMs ?? []);
   const [from = 0, to = 0] = [before, now].map(({ states }) => {
     return Math.max(0, ...states.map(({ zxid }) => zxid));
   });
@@ -26,10 +36,12 @@ export function sampleOf(before: Poll, now: Poll): Sample {
   const znodes = serving.flatMap(({ figures }) => figures?.znodeCount ?? []);
   return {
     timeMs: now.timeMs,
-    requests: received.length === 0 ? null : perSecond(sum(received)),
+    requests: requests.length === 0 ? null : sum(requests),
     writes: isOneEpoch ? perSecond(to - from) : null,
     clients: serving.length === 0 ? null : sum(serving.map((one) => one.clientCount ?? 0)),
     znodes: znodes.length === 0 ? null : Math.max(...znodes),
+    latencyMs: latencies.length === 0 ? null : Math.max(...latencies),
+    members: Object.fromEntries(members),
   };
 }
 

@@ -6,6 +6,8 @@
 import type { ConnectionOptions } from 'node:tls';
 import { zxidToHex } from '@zabra/protocol';
 import { behind, evaluate } from '../../remote/ensemble-health.ts';
+import { linkOf } from '../../remote/findings.ts';
+import { followUp } from '../../remote/follow-up.ts';
 import { askEvents } from '../../remote/member-events.ts';
 import { askMembers, type MemberState } from '../../remote/member-state.ts';
 import { addressOf, findMembers, type MemberPlace, placesOf } from '../../remote/members.ts';
@@ -13,6 +15,7 @@ import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
 import type { EnsembleState, MemberRow, Sample } from '../api/shapes.ts';
 import { type Poll, sampleOf } from './charts.ts';
 import { Timeline } from './timeline.ts';
+import { latencyOf } from './write-latency.ts';
 
 const POLL_MS = 2000;
 /** Only every Nth poll sends more than `srvr`, because `mntr` costs a member 5 ms. */
@@ -59,16 +62,19 @@ export class Monitor {
 
   async state(): Promise<EnsembleState> {
     const states = await this.states();
-    const { faults, warnings, unchecked } = evaluate(states);
-    const silent = states.flatMap(({ place }) => {
-      const reason = this.#silence.get(addressOf(place)) ?? null;
-      return reason === null ? [] : `${NO_CAUSES} ${addressOf(place)}: ${reason}`;
+    const { faults, warnings, findings, notes } = evaluate(states);
+    const addresses = states.map(({ place }) => addressOf(place));
+    const reasons = new Set(addresses.flatMap((address) => this.#silence.get(address) ?? []));
+    const silent = [...reasons].map((reason) => {
+      const same = addresses.filter((address) => this.#silence.get(address) === reason);
+      return `${NO_CAUSES} ${same.join(', ')}: ${reason}`;
     });
     return {
       members: states.map((state) => rowOf(state, states)),
       faults,
       warnings,
-      notes: [...silent, ...unchecked.map((what) => `Not checked: ${what}`)],
+      findings,
+      notes: [...notes, ...silent],
       samples: this.#samples,
       timeline: this.#timeline.events,
     };
@@ -86,7 +92,7 @@ export class Monitor {
     let states = await ask(isFull ? [] : this.#poll.states);
     if (states.some(({ role }) => role !== null) && (await this.#discover()))
       states = await ask([]);
-    const poll = { timeMs: Date.now(), states };
+    const poll = { timeMs: Date.now(), states: await followUp(states, this.tls) };
     const changes = states.map((state) => this.#timeline.onState(state, poll.timeMs));
     if (isFull || changes.includes(true))
       await Promise.all(states.map((one) => this.#readEvents(one)));
@@ -131,6 +137,7 @@ export class Monitor {
 
 function rowOf(state: MemberState, states: readonly MemberState[]): MemberRow {
   const { place, version, role, reason, clientCount, watchCount, dataBytes, figures } = state;
+  const link = linkOf(state, states);
   return {
     address: addressOf(place),
     sid: place.sid,
@@ -145,5 +152,12 @@ function rowOf(state: MemberState, states: readonly MemberState[]): MemberRow {
     znodeCount: figures?.znodeCount ?? null,
     memoryRatio: figures?.memoryRatio ?? null,
     diskHeadroomBytes: figures?.diskHeadroomBytes ?? null,
+    latency: latencyOf(state, states),
+    syncMs: state.timing?.delayMs['sync'] ?? null,
+    pauseMs: state.timing?.delayMs['pause'] ?? null,
+    busyRatio: state.timing?.loadRatio['busy'] ?? null,
+    link: link && { to: addressOf(link.master.place), roundTripMs: link.roundTripMs },
+    accounts: figures?.accounts ?? [],
+    evictedCount: figures?.evictedCount ?? null,
   };
 }

@@ -35,7 +35,7 @@ export class Timeline {
     const text =
       role === null ? `${was} serving: ${reason.replace(member, 'it')}` : `Serves as ${now}`;
     const level = role === null ? 'error' : 'info';
-    this.#add([{ timeMs, member, level, text, isReported: false }]);
+    this.#add([{ timeMs, member, level, text, isReported: false, isElection: role === 'leader' }]);
     return true;
   }
 
@@ -45,7 +45,10 @@ export class Timeline {
     this.#known.set(member, new Set(events.map(keyOf)));
     const added = events.filter((event) => known?.has(keyOf(event)) !== true);
     this.#add(
-      added.map(({ timeMs, level, text }) => ({ timeMs, member, level, text, isReported: true })),
+      added.map(({ timeMs, level, text }) => {
+        const isElection = text.startsWith('Elected as leader');
+        return { timeMs, member, level, text, isReported: true, isElection };
+      }),
     );
   }
 

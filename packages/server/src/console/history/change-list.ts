@@ -10,11 +10,12 @@ import { kindOf as znodeKindOf } from '../../subtree/znode.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
 import { type Grants, withoutHashes } from '../access/grants.ts';
 import { isWithin } from '../api/paths.ts';
-import type { HistoricZnode, HistoryRow } from '../api/shapes.ts';
+import type { ChangeFilter, HistoricZnode, HistoryRow } from '../api/shapes.ts';
 import { valueOf } from '../znodes/values.ts';
 import { DeletionCounts } from './deletion-counts.ts';
 import { PastPermissions, survivorsOf } from './past-permissions.ts';
 import { factsOf, type TxnFacts } from './txn-paths.ts';
+import type { Reversal } from './undo.ts';
 
 /** The position of a change: its transaction, and its index among that transaction's paths. */
 export interface Cursor {
@@ -29,6 +30,7 @@ export interface ChangeQuery {
   readonly until: Cursor;
   /** If true, lists only the change at `until`, with no size limit on its values. */
   readonly isOne: boolean;
+  readonly filter: ChangeFilter;
 }
 
 /** A `HistoryRow` with the raw session ID and without the user. */
@@ -43,6 +45,8 @@ interface Version {
   readonly data: Uint8Array | null | undefined;
   readonly isReadable: boolean;
   readonly isEphemeral: boolean;
+  /** See `Reversal`. */
+  readonly isPlain: boolean;
 }
 
 type Change = Cursor &
@@ -64,6 +68,8 @@ export class ChangeList implements ReplayObserver {
   /** One page and one more change, oldest first. */
   readonly #changes: Change[] = [];
   #tree: DataTree | null = null;
+  /** A transaction after `until` has changed the znode of the last listed change. */
+  #isSuperseded = false;
 
   constructor(query: ChangeQuery) {
     this.#query = query;
@@ -90,6 +96,7 @@ export class ChangeList implements ReplayObserver {
     apply();
     for (const [index, path] of paths.entries()) {
       this.#permissions.onChanged(tree, path, zxid);
+      this.#isSuperseded ||= zxid > this.#query.until.zxid && path === this.#changes.at(-1)?.path;
       if (!isListed) continue;
       this.#add({ zxid, index }, path, facts, [before[index] ?? null, this.#version(tree, path)]);
     }
@@ -114,6 +121,19 @@ export class ChangeList implements ReplayObserver {
     return { rows, survivors, older: older === undefined ? null : cursorText(older) };
   }
 
+  /** What is needed to undo the change that an `isOne` query has listed. */
+  reversal(): Reversal | null {
+    const change = this.#changes.at(-1);
+    if (!this.#query.isOne || change === undefined) return null;
+    const { before, after } = change;
+    const base64 = before?.data ? Buffer.from(before.data).toString('base64') : null;
+    return {
+      isSuperseded: this.#isSuperseded,
+      before: before && { base64, acl: before.acl, isPlain: before.isPlain },
+      after: after && { mzxid: hex(after.mzxid), aversion: after.aversion },
+    };
+  }
+
   #add(at: Cursor, path: string, facts: TxnFacts, versions: [Version | null, Version | null]) {
     const [before, after] = versions;
     const kind = kindOf(before, after);
@@ -122,7 +142,9 @@ export class ChangeList implements ReplayObserver {
     const isEphemeral = (before ?? after)?.isEphemeral === true;
     const isCounted = kind === 'deleted' && !isEphemeral;
     const belowCount = isCounted ? this.#deletions.onDeleted(path, session, timeMs) : 0;
-    const { until, isOne } = this.#query;
+    const { until, isOne, filter } = this.#query;
+    const { fromMs = timeMs, toMs = timeMs } = filter;
+    if (timeMs < fromMs || timeMs > toMs || kind !== (filter.kind ?? kind)) return;
     if (at.zxid === until.zxid && at.index > until.index) return;
     if (before?.isReadable === false || after?.isReadable === false) return;
     const details = { path, kind, session, timeMs, belowCount, isEphemeral };
@@ -135,6 +157,7 @@ export class ChangeList implements ReplayObserver {
     const ref = nodes.find(path);
     if (ref === 0) return null;
     const isKept = this.#query.isOne || nodes.dataBytes(ref) <= LISTED_BYTES_MAX;
+    const { kind } = znodeKindOf(nodes.ownerHi(ref), nodes.ownerLo(ref));
     return {
       czxid: nodes.czxid(ref),
       mzxid: nodes.mzxid(ref),
@@ -142,7 +165,8 @@ export class ChangeList implements ReplayObserver {
       acl: acls.get(nodes.aclId(ref)) ?? [],
       data: isKept ? storedData(tree, ref) : undefined,
       isReadable: this.#permissions.isReadable(tree, path),
-      isEphemeral: znodeKindOf(nodes.ownerHi(ref), nodes.ownerLo(ref)).kind === 'ephemeral',
+      isEphemeral: kind === 'ephemeral',
+      isPlain: kind === 'persistent' && nodes.cversion(ref) === 0,
     };
   }
 

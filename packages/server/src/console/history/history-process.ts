@@ -16,6 +16,7 @@ import { auditedUsers } from './audit-users.ts';
 import { ChangeList, type ChangeQuery, type ChangeRow } from './change-list.ts';
 import type { Survivors } from './past-permissions.ts';
 import { type PastExport, PastSubtree, type SubtreeQuery } from './past-subtree.ts';
+import type { Reversal } from './undo.ts';
 
 export interface HistorySource {
   readonly place: string;
@@ -28,6 +29,7 @@ export interface ChangePage {
   readonly rows: readonly (ChangeRow & { readonly user: string | null })[];
   readonly older: string | null;
   readonly survivors: Survivors;
+  readonly reversal: Reversal | null;
   readonly notes: readonly string[];
 }
 
@@ -64,6 +66,7 @@ async function answer({
     rows: rows.map((row, index) => ({ ...row, user: users[index] ?? null })),
     older,
     survivors,
+    reversal: list.reversal(),
     notes: [reach, ...notes.slice(-NOTES_MAX)],
   };
 }

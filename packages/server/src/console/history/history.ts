@@ -11,13 +11,14 @@ import type { Access } from '../access/access.ts';
 import { filtered, Visibility } from '../access/visibility.ts';
 import type { Job } from '../api/job.ts';
 import { forbidden, Refusal } from '../api/refusal.ts';
-import type { Api, HistoryPage, ReplyLine, SessionName } from '../api/shapes.ts';
+import type { Api, ChangeFilter, HistoryPage, ReplyLine, SessionName } from '../api/shapes.ts';
 import { importSubtree } from '../znodes/transfer.ts';
 import type { Cursor } from './change-list.ts';
 import type { ChangePage, HistoryQuestion, HistorySource } from './history-process.ts';
 import { linesOf } from './lines.ts';
 import type { Survivors } from './past-permissions.ts';
 import type { PastExport } from './past-subtree.ts';
+import { undoChange } from './undo.ts';
 
 const PROGRAM = fileURLToPath(new URL('./history-process.js', import.meta.url));
 const ANSWER_MS_MAX = 10 * 60_000;
@@ -26,6 +27,13 @@ const SESSIONS_MAX = 10_000;
 const OUTDATED =
   'The recorded history is behind the ensemble: some znodes have since been deleted or have a ' +
   'new ACL. Until the history catches up, only a super user can see those znodes';
+
+interface ChangeWish {
+  /** The latest change to list, or empty for the end of the history. */
+  readonly cursor: string;
+  readonly isOne: boolean;
+  readonly filter: ChangeFilter;
+}
 
 export class History {
   readonly #source: HistorySource;
@@ -37,22 +45,31 @@ export class History {
     this.#source = source;
   }
 
-  /** `cursor` is the latest change to list, or empty for the end of the history. */
-  async changes(
-    access: Access,
-    root: string,
-    { cursor, isOne }: { readonly cursor: string; readonly isOne: boolean },
-    job: Job,
-  ): Promise<HistoryPage> {
+  async changes(access: Access, root: string, wish: ChangeWish, job: Job): Promise<HistoryPage> {
+    return (await this.#list(access, root, wish, job)).page;
+  }
+
+  /** A visitor can undo only a change that the history shows to that visitor. */
+  async undo(access: Access, root: string, cursor: string, job: Job): Promise<void> {
+    const wish = { cursor, isOne: true, filter: {} };
+    const { page, reversal } = await this.#list(access, root, wish, job);
+    const [row] = page.rows;
+    if (row !== undefined && reversal !== null) return await undoChange(access, row, reversal);
+    const reason = 'the history does not have it, or you may no longer see it';
+    throw new Refusal('missing', `Cannot undo the change: ${reason}. Refresh the history`);
+  }
+
+  async #list(access: Access, root: string, { cursor, isOne, filter }: ChangeWish, job: Job) {
     if ((await access.look(root)) === 'forbidden') throw forbidden('read', root);
     const until = cursor === '' ? { zxid: ZXID_MAX, index: 0 } : parseCursor(cursor);
-    const page = await this.#ask<ChangePage>({ root, grants: access.grants, until, isOne }, job);
+    const query = { root, grants: access.grants, until, isOne, filter };
+    const page = await this.#ask<ChangePage>(query, job);
     // A backup may be older than the latest change of an ACL.
     const isShown = checkerOf(access, root, page.survivors);
     const visible = await filtered(page.rows, ({ path }) => isShown(path));
     const rows = visible.map((row) => ({ ...row, session: this.#name(access, row.session) }));
     const notes = [...page.notes, ...(rows.length < page.rows.length ? [OUTDATED] : [])];
-    return { rows, older: page.older, notes };
+    return { page: { rows, older: page.older, notes }, reversal: page.reversal };
   }
 
   async restore(access: Access, wish: Api['restore'][0], job: Job): Promise<Api['restore'][1]> {

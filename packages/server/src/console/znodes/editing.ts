@@ -39,16 +39,19 @@ export async function createZnode(
 export async function writeValue(access: Access, seen: Seen, draft: Draft): Promise<void> {
   const { path, version } = seen;
   const data = bytesOf(draft);
-  await change(access, seen, Perms.WRITE, () => access.client.setData(path, data, { version }));
+  await changeZnode(access, seen, Perms.WRITE, () =>
+    access.client.setData(path, data, { version }),
+  );
 }
 
 export async function writeAcl(access: Access, seen: Seen, words: readonly string[]) {
   const { path, version } = seen;
   const acl = aclOf(words);
-  await change(access, seen, Perms.ADMIN, () => access.client.setACL(path, acl, { version }));
+  await changeZnode(access, seen, Perms.ADMIN, () => access.client.setACL(path, acl, { version }));
 }
 
-async function change(
+/** Runs `write` if the visitor has the permission, and the znode is still as it was seen. */
+export async function changeZnode(
   access: Access,
   { path, czxid, version }: Seen,
   permission: number,

@@ -12,6 +12,11 @@ export function dateText(timeMs: number): string {
   return Number.isNaN(new Date(timeMs).getTime()) ? '–' : DATE.format(timeMs);
 }
 
+/** `10:00:05` */
+export function timeText(timeMs: number): string {
+  return dateText(timeMs).slice(-'10:00:05'.length);
+}
+
 export function ageText(sinceMs: number): string {
   const seconds = Math.max(0, Math.round((Date.now() - sinceMs) / 1000));
   if (seconds < 120) return `${seconds} s`;

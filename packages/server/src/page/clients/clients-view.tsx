@@ -1,5 +1,6 @@
 /** The Clients view: the busiest clients and paths, the locks, and all sessions. */
 
+import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import type { BusyRow, SessionRow } from '../../console/api/shapes.ts';
 import { sizeText } from '../../host/amount-text.ts';
@@ -8,7 +9,7 @@ import { useReply } from '../base/requests.ts';
 import { Choice, Filter } from '../parts/fields.tsx';
 import { LockQueue } from '../parts/lock-queue.tsx';
 import { Card, Empty, Notes, StatusOf } from '../parts/states.tsx';
-import { PathLink, SessionLabel, Table } from '../parts/table.tsx';
+import { PathLink, SessionLabel, ShortPathLink, Table } from '../parts/table.tsx';
 import { SessionDialog } from './session-dialog.tsx';
 
 const LIST_MS = 5000;
@@ -41,29 +42,30 @@ function Busiest() {
   const [order, setOrder] = useState<keyof typeof ORDERS>('requests');
   const reply = useReply('activity', { order }, LIST_MS);
   const { clients = [], paths = [], notes } = reply.data ?? {};
-  const cells = ({ operation, path, requests, bytes }: BusyRow) => [
-    <>
-      {operation}{' '}
-      {path !== null && <PathLink path={path} target={path.replace(/\/\*$/, '') || '/'} />}
-    </>,
+  const cells = ({ operation, path, requests, bytes }: BusyRow, client?: ComponentChildren) => [
+    <div class="busy">
+      {client}
+      <span>
+        {operation}{' '}
+        {path !== null && <ShortPathLink path={path} target={path.replace(/\/\*$/, '') || '/'} />}
+      </span>
+    </div>,
     countText(requests),
     sizeText(Math.round(bytes)),
   ];
   const idle = reply.data !== null && clients.length === 0 && (
     <Empty>No requests are reported.</Empty>
   );
-  const clientRows = clients.map(
-    (row) =>
-      [
-        row.address,
-        <>
-          <code>{row.address}</code> <small>{row.user}</small>
-        </>,
-        ...cells(row),
-      ] as const,
-  );
+  const clientRows = clients.map((row) => {
+    const client = (
+      <span>
+        <code>{row.address}</code> <small title={row.user ?? ''}>{row.user}</small>
+      </span>
+    );
+    return [row.address, ...cells(row, client)] as const;
+  });
   return (
-    <div class="pair uneven">
+    <div class="pair">
       <Card
         title="Busiest clients"
         tools={<Choice label="Sort by" value={order} options={ORDERS} onChange={setOrder} />}
@@ -71,7 +73,11 @@ function Busiest() {
         <StatusOf of={reply} />
         {idle}
         {clients.length > 0 && (
-          <Table label="Busiest clients" head={['Client', 'Mostly', ...RATES]} rows={clientRows} />
+          <Table
+            label="Busiest clients"
+            head={['Client, mostly doing', ...RATES]}
+            rows={clientRows}
+          />
         )}
         <Notes notes={notes} />
       </Card>

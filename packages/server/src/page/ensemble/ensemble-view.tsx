@@ -1,22 +1,27 @@
-/** The Ensemble view: health, charts, members and the timeline. */
+/** The Ensemble view: health, charts, members and the timeline. A path selects one member. */
 
-import { useState } from 'preact/hooks';
-import type { EnsembleState, MemberRow, TimelineEvent } from '../../console/api/shapes.ts';
-import { counted, sizeText } from '../../host/amount-text.ts';
-import { countText, dateText } from '../base/format.ts';
+import type { EnsembleState, MemberRow } from '../../console/api/shapes.ts';
+import { durationText } from '../../host/amount-text.ts';
+import { countText } from '../base/format.ts';
+import { linkTo } from '../base/links.ts';
 import { useReply } from '../base/requests.ts';
 import { Card, Empty, Notes, Notice, StatusOf } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { Chart } from './chart.tsx';
+import { Findings } from './findings.tsx';
+import { LatencyCard } from './latency-card.tsx';
+import { bytesText, delayText, MemberName, Role, Usage } from './member-parts.tsx';
+import { MemberView } from './member-view.tsx';
+import { Timeline } from './timeline.tsx';
 
 const REFRESH_MS = 2000;
-const EVENTS_AT_FIRST = 20;
 const MEMBER_HEAD = [
   'Member',
   'Role',
   'Version',
-  'Last zxid',
   '#Lag',
+  '#Log sync',
+  '#Round trip',
   '#Clients',
   '#Watches',
   '#Data',
@@ -24,55 +29,80 @@ const MEMBER_HEAD = [
   '#Disk headroom',
 ];
 
-export function EnsembleView() {
+export function EnsembleView({ path }: { path: string }) {
   const reply = useReply('ensemble', {}, REFRESH_MS);
   const state = reply.data;
+  const address = path.slice(1);
+  const member = state?.members.find((one) => one.address === address);
+  if (address === '') {
+    return (
+      <>
+        <div class="title">
+          <h1>Ensemble</h1>
+          {state !== null && reply.error === null && <Health state={state} />}
+        </div>
+        <StatusOf of={reply} />
+        {state !== null && <Overview state={state} />}
+      </>
+    );
+  }
   return (
     <>
       <div class="title">
-        <h1>Ensemble</h1>
-        {state !== null && reply.error === null && <Health state={state} />}
+        <h1 class="crumbs">
+          <a href={linkTo('ensemble')}>Ensemble</a>
+          <a href={linkTo('ensemble', path)} aria-current="page">
+            {address}
+          </a>
+        </h1>
+        {member !== undefined && <Role member={member} />}
       </div>
       <StatusOf of={reply} />
-      {state !== null && (
-        <>
-          {state.faults.map((text) => (
-            <Notice key={text} tone="bad">
-              {text}
-            </Notice>
-          ))}
-          {state.warnings.map((text) => (
-            <Notice key={text} tone="warn">
-              {text}
-            </Notice>
-          ))}
-          <div class="charts">
-            <Chart title="Requests per second" samples={state.samples} measure="requests" />
-            <Chart title="Writes per second" samples={state.samples} measure="writes" />
-            <Chart title="Connections" samples={state.samples} measure="clients" />
-            <Chart title="Znodes" samples={state.samples} measure="znodes" />
-          </div>
-          <Card title="Members">
-            <Table label="Members" head={MEMBER_HEAD} rows={state.members.map(memberRow)} />
-            {state.notes.length > 0 && (
-              <details class="foot">
-                <summary>
-                  {counted(state.notes.length, 'note')} on what the members do not report
-                </summary>
-                <Notes notes={state.notes} />
-              </details>
-            )}
-          </Card>
-          <Timeline events={state.timeline} />
-        </>
-      )}
+      {state !== null && member === undefined && <Empty>No member has this address.</Empty>}
+      {state !== null && member !== undefined && <MemberView state={state} member={member} />}
     </>
   );
 }
 
-function Health({ state: { members, faults, warnings } }: { state: EnsembleState }) {
+function Overview({ state }: { state: EnsembleState }) {
+  const { samples, findings } = state;
+  const isOther = (text: string) => findings.every(({ evidence }) => !text.startsWith(evidence));
+  const notices = (tone: 'bad' | 'warn', texts: readonly string[]) =>
+    texts.filter(isOther).map((text) => (
+      <Notice key={text} tone={tone}>
+        {text}
+      </Notice>
+    ));
+  return (
+    <>
+      {notices('bad', state.faults)}
+      <Findings findings={findings} />
+      {notices('warn', state.warnings)}
+      <div class="charts">
+        <Chart title="Requests per second" samples={samples} valueOf={(one) => one.requests} />
+        <Chart title="Writes per second" samples={samples} valueOf={(one) => one.writes} />
+        <Chart
+          title="Write latency"
+          samples={samples}
+          valueOf={(one) => one.latencyMs}
+          format={durationText}
+        />
+        <Chart title="Connections" samples={samples} valueOf={(one) => one.clients} />
+        <Chart title="Znodes" samples={samples} valueOf={(one) => one.znodes} />
+      </div>
+      <Card title="Members">
+        <Table label="Members" head={MEMBER_HEAD} rows={state.members.map(memberRow)} />
+        <Notes notes={state.notes} />
+      </Card>
+      <LatencyCard members={state.members} />
+      <Timeline events={state.timeline} />
+    </>
+  );
+}
+
+function Health({ state: { members, faults, warnings, findings } }: { state: EnsembleState }) {
   const serving = members.filter(({ role }) => role !== null).length;
-  const word = faults.length > 0 ? 'Needs attention' : 'Healthy';
+  const word = faults.length + findings.length > 0 ? 'Needs attention' : 'Healthy';
   const tone = faults.length > 0 ? 'bad' : warnings.length > 0 ? 'warn' : 'good';
   return (
     <span class={`badge ${tone}`}>
@@ -82,58 +112,18 @@ function Health({ state: { members, faults, warnings } }: { state: EnsembleState
 }
 
 function memberRow(member: MemberRow) {
-  const { address, sid, role, memoryRatio, dataBytes, diskHeadroomBytes } = member;
-  const tone = role === null ? 'bad' : role === 'leader' ? 'accent' : '';
-  const size = (bytes: number | null) => (bytes === null ? '–' : sizeText(Math.max(0, bytes)));
-  const memory = memoryRatio !== null && (
-    <>
-      <meter value={memoryRatio} high={0.8} optimum={0} aria-hidden="true" />{' '}
-      {Math.round(memoryRatio * 100)}%
-    </>
-  );
   return [
-    address,
-    <>
-      <code>{address}</code> {sid !== null && <small>server {sid}</small>}
-    </>,
-    <span class={`badge ${tone}`} title={member.reason}>
-      {role ?? 'down'}
-    </span>,
+    member.address,
+    <MemberName member={member} />,
+    <Role member={member} />,
     member.version ?? '–',
-    <code>{member.zxid || '–'}</code>,
     member.lag || '–',
+    delayText(member.syncMs),
+    delayText(member.link?.roundTripMs ?? null),
     countText(member.clientCount),
     countText(member.watchCount),
-    size(dataBytes),
-    memory || '–',
-    size(diskHeadroomBytes),
+    bytesText(member.dataBytes),
+    <Usage ratio={member.memoryRatio} />,
+    bytesText(member.diskHeadroomBytes),
   ] as const;
-}
-
-function Timeline({ events }: { events: readonly TimelineEvent[] }) {
-  const [isWhole, setWhole] = useState(false);
-  const shown = isWhole ? events : events.slice(0, EVENTS_AT_FIRST);
-  return (
-    <Card title="Timeline">
-      {events.length === 0 && <Empty>No elections or repairs since the console started.</Empty>}
-      <ol class="timeline">
-        {shown.map(({ timeMs, member, level, text, isReported }) => (
-          <li class={level}>
-            <time>{dateText(timeMs)}</time>
-            <code>{member}</code>
-            <span>
-              {text} {!isReported && <small>seen by the console</small>}
-            </span>
-          </li>
-        ))}
-      </ol>
-      {shown.length < events.length && (
-        <p class="foot">
-          <button type="button" onClick={() => setWhole(true)}>
-            Show all {events.length} events
-          </button>
-        </p>
-      )}
-    </Card>
-  );
 }

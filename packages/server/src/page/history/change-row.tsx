@@ -1,6 +1,6 @@
 /**
- * A row of the History view that shows one change. The user can expand the row to see a diff and to
- * restore the earlier state.
+ * A row of the History view that shows one change. The user can expand the row to see a diff, to
+ * undo the change or to restore the earlier state.
  */
 
 import { useState } from 'preact/hooks';
@@ -12,6 +12,7 @@ import { Difference, ValueDifference } from '../parts/difference.tsx';
 import { Empty, StatusOf } from '../parts/states.tsx';
 import { SessionLabel } from '../parts/table.tsx';
 import { RestoreDialog } from './restore-dialog.tsx';
+import { UndoDialog } from './undo-dialog.tsx';
 
 const KINDS = {
   created: ['created', 'good'],
@@ -24,9 +25,11 @@ interface RowProps {
   readonly root: string;
   readonly row: HistoryRow;
   readonly allowsEdits: boolean;
+  readonly onUndone: () => void;
 }
 
-export function ChangeRow({ root, row, allowsEdits }: RowProps) {
+export function ChangeRow(props: RowProps) {
+  const { row } = props;
   const [isOpen, setOpen] = useState(false);
   const [label, tone] = KINDS[row.kind];
   const { belowCount } = row;
@@ -48,13 +51,41 @@ export function ChangeRow({ root, row, allowsEdits }: RowProps) {
             {row.user} <SessionLabel session={row.session} />
           </span>
         </summary>
-        {isOpen && <Change root={root} row={row} allowsEdits={allowsEdits} />}
+        {isOpen && <Change {...props} />}
       </details>
     </li>
   );
 }
 
-function Change({ root, row, allowsEdits }: RowProps) {
+function Effect({ kind, before, after }: Pick<HistoryRow, 'kind' | 'before' | 'after'>) {
+  return kind === 'acl' ? (
+    <Difference before={before?.acl.join('\n') ?? ''} after={after?.acl.join('\n') ?? ''} />
+  ) : (
+    <ValueDifference before={before?.value ?? null} after={after?.value ?? null} />
+  );
+}
+
+function Undo({ root, row, onUndone }: Omit<RowProps, 'allowsEdits'>) {
+  const [isOpen, setOpen] = useState(false);
+  const onClose = (isUndone: boolean): void => {
+    setOpen(false);
+    if (isUndone) onUndone();
+  };
+  return (
+    <>
+      <button type="button" onClick={() => setOpen(true)}>
+        Undo this change
+      </button>
+      {isOpen && (
+        <UndoDialog root={root} row={row} onClose={onClose}>
+          <Effect kind={row.kind} before={row.after} after={row.before} />
+        </UndoDialog>
+      )}
+    </>
+  );
+}
+
+function Change({ root, row, allowsEdits, onUndone }: RowProps) {
   const isLarge = row.kind !== 'acl' && [row.before, row.after].some((one) => one?.value === null);
   const reply = useReply(
     'history',
@@ -72,16 +103,11 @@ function Change({ root, row, allowsEdits }: RowProps) {
     <div class="stack change">
       <StatusOf of={reply} />
       {reply.data?.rows.length === 0 && <Empty>This change is no longer available.</Empty>}
-      {row.kind === 'acl' && (
-        <Difference
-          before={row.before?.acl.join('\n') ?? ''}
-          after={row.after?.acl.join('\n') ?? ''}
-        />
-      )}
-      {row.kind !== 'acl' && whole !== undefined && (
-        <ValueDifference before={whole.before?.value ?? null} after={whole.after?.value ?? null} />
-      )}
+      {whole !== undefined && <Effect {...whole} />}
       <div class="line">
+        {allowsEdits && whole !== undefined && !row.isEphemeral && (
+          <Undo root={root} row={whole} onUndone={onUndone} />
+        )}
         {allowsEdits &&
           row.before !== null &&
           !row.isEphemeral &&

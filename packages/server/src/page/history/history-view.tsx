@@ -4,10 +4,11 @@
  */
 
 import { useState } from 'preact/hooks';
-import type { ConsoleInfo } from '../../console/api/shapes.ts';
+import type { ChangeFilter, ConsoleInfo } from '../../console/api/shapes.ts';
 import { useReply } from '../base/requests.ts';
 import { PathForm } from '../parts/fields.tsx';
 import { Card, Empty, Notes, StatusOf } from '../parts/states.tsx';
+import { FilterForm } from './change-filter.tsx';
 import { ChangeRow } from './change-row.tsx';
 
 export function HistoryView({ path, info }: { path: string; info: ConsoleInfo }) {
@@ -34,7 +35,12 @@ export function HistoryView({ path, info }: { path: string; info: ConsoleInfo })
 function Changes({ path, allowsEdits }: { path: string; allowsEdits: boolean }) {
   /** The cursors of the pages that lead to the one that is shown. */
   const [cursors, setCursors] = useState<readonly string[]>([]);
-  const reply = useReply('history', { path, until: cursors.at(-1) ?? '', isOne: false });
+  const [filter, setFilter] = useState<ChangeFilter>({});
+  const reply = useReply('history', { path, until: cursors.at(-1) ?? '', isOne: false, ...filter });
+  const onApply = (next: ChangeFilter): void => {
+    setFilter(next);
+    setCursors([]);
+  };
   const page = reply.isBusy ? null : reply.data;
   const older = page?.older ?? null;
   const tools = (
@@ -60,13 +66,20 @@ function Changes({ path, allowsEdits }: { path: string; allowsEdits: boolean }) 
   );
   return (
     <Card title={`Changes in ${path}`} tools={tools}>
+      <FilterForm onApply={onApply} />
       <StatusOf of={{ ...reply, data: page }} />
       {page?.rows.length === 0 && (
-        <Empty>This part of the log has no changes to this subtree that you may see.</Empty>
+        <Empty>This part of the log has no matching changes that you may see.</Empty>
       )}
       <ol class="changes">
         {page?.rows.map((row) => (
-          <ChangeRow key={row.cursor} root={path} row={row} allowsEdits={allowsEdits} />
+          <ChangeRow
+            key={row.cursor}
+            root={path}
+            row={row}
+            allowsEdits={allowsEdits}
+            onUndone={reply.reload}
+          />
         ))}
       </ol>
       <Notes notes={page?.notes} />

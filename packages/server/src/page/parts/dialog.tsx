@@ -12,6 +12,8 @@ interface DialogProps {
   readonly submit: string | null;
   readonly isDangerous?: boolean;
   readonly isBusy?: boolean;
+  /** The form cannot be submitted as it is. */
+  readonly isInvalid?: boolean;
   /** Escape and the Back button do not silently discard what the visitor has typed. */
   readonly isDirty?: boolean;
   /** The label of the button that closes it. */
@@ -49,7 +51,7 @@ function ignoreRepeatedClick(event: MouseEvent): void {
 export function Dialog(props: DialogProps) {
   const { title, submit, isBusy = false, close = 'Cancel' } = props;
   const dialog = useRef<HTMLDialogElement>(null);
-  const isReady = useIsSettled(submit) && !isBusy;
+  const isReady = useIsSettled(submit) && !isBusy && !props.isInvalid;
   useLayoutEffect(() => {
     const element = dialog.current;
     element?.showModal();

@@ -4,6 +4,8 @@ import type { ComponentChildren } from 'preact';
 import type { SessionName } from '../../console/api/shapes.ts';
 import { linkTo } from '../base/links.ts';
 
+const TAIL_LENGTH = 10;
+
 interface TableProps {
   readonly label: string;
   /** A heading that starts with `#` is aligned to the right, without that sign. */
@@ -43,6 +45,17 @@ export function PathLink({ path, target = path }: { path: string; target?: strin
   return (
     <a class="path" href={linkTo('tree', target)}>
       {path}
+    </a>
+  );
+}
+
+/** Takes the width that the other columns leave, and cuts the middle of a longer path. */
+export function ShortPathLink({ path, target }: { path: string; target: string }) {
+  const characters = [...path];
+  return (
+    <a class="path short" href={linkTo('tree', target)} title={path}>
+      <span>{characters.slice(0, -TAIL_LENGTH).join('')}</span>
+      <span>{characters.slice(-TAIL_LENGTH).join('')}</span>
     </a>
   );
 }

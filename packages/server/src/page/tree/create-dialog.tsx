@@ -11,7 +11,7 @@ import { useAction } from '../base/requests.ts';
 import { call } from '../base/server.ts';
 import { Dialog } from '../parts/dialog.tsx';
 import { TextField } from '../parts/fields.tsx';
-import { Notice, StatusOf } from '../parts/states.tsx';
+import { StatusOf } from '../parts/states.tsx';
 import { AclField, entriesOf } from './acl-dialog.tsx';
 import { DraftEditor, whyNotJson } from './draft-editor.tsx';
 
@@ -35,19 +35,18 @@ export function CreateDialog({
     onClose();
     location.hash = linkTo('tree', childOf(path, name));
   };
-  const complaint = whyNotJson(draft);
   return (
     <Dialog
       title={`New child of ${path}`}
       submit="Create"
       isBusy={action.isBusy}
+      isInvalid={whyNotJson(draft) !== null}
       isDirty={draft !== EMPTY}
       onSubmit={() => action.run(create)}
       onClose={onClose}
     >
       <TextField label="Name" value={name} onChange={setName} />
       <DraftEditor draft={draft} onChange={setDraft} />
-      {complaint !== null && <Notice tone="warn">{complaint}</Notice>}
       <AclField value={acl} onChange={setAcl} />
       <StatusOf of={action} />
     </Dialog>

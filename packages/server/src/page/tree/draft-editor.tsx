@@ -1,16 +1,35 @@
 /**
- * The form fields for a znode's new data. The text is sent exactly as typed, even if it is JSON.
+ * The form fields for a znode's new data. JSON that is stored on one line is indented for editing,
+ * and put back on one line for saving. All other text is sent exactly as typed.
  */
 
 import type { Draft } from '../../console/api/shapes.ts';
+import { inlineJson } from '../../subtree/json-layout.ts';
 import { hexRows } from '../base/format.ts';
 import { Choice, TextArea } from '../parts/fields.tsx';
+import { Notice } from '../parts/states.tsx';
+import { indented } from '../parts/value-text.tsx';
 
 const FORMS = { text: 'Text', json: 'JSON', binary: 'Hexadecimal bytes', null: 'No data (null)' };
 const COMPRESSIONS = { none: 'None', gzip: 'gzip', zlib: 'zlib' };
 
-export function draftOf({ form, text, compression, isCrlf }: Draft): Draft {
-  return { form, compression, isCrlf, text: form === 'binary' ? hexRows(text).join('\n') : text };
+function isOneLine({ form, text }: Draft): boolean {
+  return form === 'json' && !text.trimEnd().includes('\n');
+}
+
+export function draftOf(value: Draft): Draft {
+  const { form, text, compression, isCrlf } = value;
+  const shown = isOneLine(value) ? indented(value) : text;
+  return { form, compression, isCrlf, text: form === 'binary' ? hexRows(text).join('\n') : shown };
+}
+
+/** What to store for an edit of `value`. */
+export function storedOf(draft: Draft, value: Draft): Draft {
+  if (draft.text === draftOf(value).text && draft.form === value.form) {
+    return { ...draft, text: value.text };
+  }
+  const isInlined = isOneLine(value) && draft.form === 'json' && whyNotJson(draft) === null;
+  return isInlined ? { ...draft, text: inlineJson(draft.text, value.text) } : draft;
 }
 
 /** Returns why the text is not JSON although it should be, or null. */
@@ -19,7 +38,7 @@ export function whyNotJson({ form, text }: Draft): string | null {
     if (form === 'json') JSON.parse(text);
     return null;
   } catch (error) {
-    return `This is not valid JSON: ${(error as Error).message}`;
+    return `This is not valid JSON: ${(error as Error).message}. Correct it, or choose Text`;
   }
 }
 
@@ -31,6 +50,7 @@ export function DraftEditor({
   onChange: (draft: Draft) => void;
 }) {
   const isNull = draft.form === 'null';
+  const complaint = whyNotJson(draft);
   return (
     <>
       {!isNull && (
@@ -41,6 +61,7 @@ export function DraftEditor({
           onChange={(text) => onChange({ ...draft, text })}
         />
       )}
+      {complaint !== null && <Notice tone="warn">{complaint}.</Notice>}
       <div class="line">
         <Choice
           label="Format"

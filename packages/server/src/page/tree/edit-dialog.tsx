@@ -4,13 +4,13 @@
  * overwrite it.
  */
 
-import { useRef, useState } from 'preact/hooks';
+import { useMemo, useRef, useState } from 'preact/hooks';
 import { useAction } from '../base/requests.ts';
 import { type CallError, call, type Reply } from '../base/server.ts';
 import { Dialog } from '../parts/dialog.tsx';
 import { ValueDifference } from '../parts/difference.tsx';
 import { Notice, StatusOf } from '../parts/states.tsx';
-import { DraftEditor, draftOf, whyNotJson } from './draft-editor.tsx';
+import { DraftEditor, draftOf, storedOf, whyNotJson } from './draft-editor.tsx';
 
 interface EditProps {
   readonly path: string;
@@ -29,10 +29,15 @@ export function EditDialog({ path, znode, onClose }: EditProps) {
   const action = useAction();
   const back = useRef<HTMLButtonElement>(null);
   const hasConflict = base.value !== opened;
+  const stored = useMemo(() => storedOf(draft, opened), [draft]);
+  // Saving the same text would compress it again, which may change the stored bytes.
+  const isSame = (['form', 'text', 'compression'] as const).every(
+    (key) => stored[key] === base.value[key],
+  );
   const save = async (): Promise<void> => {
     const { czxid, version } = base.stat;
     try {
-      await call('write', { path, czxid, version, ...draft });
+      if (!isSame) await call('write', { path, czxid, version, ...stored });
       onClose();
     } catch (error) {
       if ((error as CallError).kind !== 'conflict') throw error;
@@ -42,13 +47,13 @@ export function EditDialog({ path, znode, onClose }: EditProps) {
     }
   };
   const saving = hasConflict ? `Replace version ${base.stat.version}` : 'Save';
-  const complaint = isReviewing ? whyNotJson(draft) : null;
   return (
     <Dialog
       title={`Edit ${path}`}
       submit={isReviewing ? saving : 'Review changes'}
       isDangerous={isReviewing && hasConflict}
       isBusy={action.isBusy}
+      isInvalid={whyNotJson(draft) !== null}
       isDirty={draft !== first}
       more={
         isReviewing && (
@@ -71,8 +76,7 @@ export function EditDialog({ path, znode, onClose }: EditProps) {
       )}
       {!isReviewing && <DraftEditor draft={draft} onChange={setDraft} />}
       {isReviewing && <h3>Your change to version {base.stat.version}</h3>}
-      {isReviewing && <ValueDifference before={base.value} after={draft} />}
-      {complaint !== null && <Notice tone="warn">{complaint}</Notice>}
+      {isReviewing && <ValueDifference before={base.value} after={stored} />}
       <StatusOf of={action} />
     </Dialog>
   );

@@ -47,7 +47,10 @@ export class PeerView implements AdminView, MetricView {
     this.lists = new ListView(server, clients);
     this.integrity = new IntegrityView(server);
     this.limits = new LimitMonitor(server);
-    this.timing = new RecentTiming(server, () => this.observers?.handlers.values() ?? this.#learners);
+    this.timing = new RecentTiming(
+      server,
+      () => this.observers?.handlers.values() ?? this.#learners,
+    );
     this.guard = new ReportGuard(server);
   }
 
