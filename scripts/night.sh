@@ -13,6 +13,7 @@ timing 5,000 simulation seeds that check the guarantees about time
 network real servers in network namespaces: blips, partitions, slow links, DNS (peers, root)
 chaos three and five real servers under faults and disk damage, 20 minutes (peers)
 limits servers in control groups of 512 MiB and on small disks, filled up (peers, root)
+causes each cause of a finding five times in real servers, and ten healthy minutes (root)
 ensembles simulated ensembles with a fault at every point instead of at most eight
 mutations every mutation, including those that few seeds detect
 fuzz ten million fuzzed inputs
@@ -61,6 +62,10 @@ night_limits() {
   install_peers
   part 'memory limits' env ZABRA_LIMIT_MIB=512 "${tests[@]}" test/system/limits/memory.test.ts
   part 'other limits' "${tests[@]}" test/system/limits --except test/system/limits/memory.test.ts
+}
+
+night_causes() {
+  part 'causes' env ZABRA_REPETITIONS=5 ZABRA_HEALTHY_SECONDS=600 "${tests[@]}" test/system/causes
 }
 
 night_ensembles() {

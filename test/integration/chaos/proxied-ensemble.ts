@@ -1,10 +1,11 @@
 /**
  * ProxiedEnsemble: real servers that reach each other through proxies in this process, so that a
- * test can partition them without privileges. A blocked connection stays open and passes nothing.
+ * test can partition or slow them without privileges. A blocked connection stays open and passes nothing.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import net from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { TestEnsemble } from '../process/ensemble.ts';
 
 const SERVER_LINE = /^server\.(\d+)=127\.0\.0\.1:(\d+):(\d+)(.*)$/;
@@ -16,6 +17,9 @@ interface Way {
   readonly target: net.Socket;
 }
 
+/** A chunk occupies its link for `sendMs`, and is then on its way for `delayMs`. */
+type Impairment = (bytes: number) => { readonly sendMs: number; readonly delayMs: number };
+
 export class ProxiedEnsemble {
   readonly #listeners: net.Server[] = [];
   readonly #ways = new Set<Way>();
@@ -23,6 +27,7 @@ export class ProxiedEnsemble {
   readonly #orphans = new WeakSet<net.Socket>();
   /** The members on one side of the partition. */
   #side: readonly number[] = [];
+  readonly #impairments = new Map<number, Impairment>();
 
   /** Rewrites each zoo.cfg; call it before the servers start. */
   async interpose({ servers }: TestEnsemble): Promise<void> {
@@ -39,6 +44,11 @@ export class ProxiedEnsemble {
   partition(side: readonly number[]): void {
     this.#side = side;
     for (const way of this.#ways) this.#regulate(way);
+  }
+
+  /** Slows all links of this member from now on, in both directions. The bytes stay in order. */
+  impair(sid: number, impairment: Impairment): void {
+    this.#impairments.set(sid, impairment);
   }
 
   /** Resets the connections of this member at their other ends only, as if we had lost state. */
@@ -77,7 +87,16 @@ export class ProxiedEnsemble {
   #forward(way: Way): void {
     const { source, target } = way;
     this.#ways.add(way);
-    source.on('data', (chunk) => target.destroyed || target.write(chunk));
+    let [freeMs, delivered] = [0, Promise.resolve()];
+    source.on('data', (chunk) => {
+      const deliver = (): void => void (target.destroyed || target.write(chunk));
+      const impairment = this.#impairments.get(way.from) ?? this.#impairments.get(way.to);
+      if (impairment === undefined) return deliver();
+      const { sendMs, delayMs } = impairment(chunk.length);
+      freeMs = Math.max(freeMs, performance.now()) + sendMs;
+      const arrival = pause(freeMs + delayMs - performance.now(), null, { ref: false });
+      delivered = Promise.all([delivered, arrival]).then(deliver);
+    });
     source.on('error', () => this.#orphans.has(target) || target.destroy());
     source.on('close', () => {
       this.#ways.delete(way);

@@ -92,6 +92,18 @@ export class RawClient {
     await waitFor('the server to close', 10_000, () => this.#closed);
   }
 
+  /** Sends one request over and over until the connection closes, and discards the replies. */
+  flood(opcode: number, body: Uint8Array): void {
+    const head = Buffer.alloc(12);
+    for (const [index, value] of [8 + body.length, 1, opcode].entries()) {
+      head.writeInt32BE(value, 4 * index);
+    }
+    const batch = Buffer.concat(Array(1000).fill(Buffer.concat([head, body])));
+    const send = (): void => void this.#socket.write(batch, (error) => error || setImmediate(send));
+    this.#socket.removeAllListeners('data').resume();
+    send();
+  }
+
   close(): void {
     this.#socket.destroy();
   }

@@ -1,6 +1,7 @@
 /**
  * Simulates a stalled disk. In a server started with `--import` of this module, no write completes
- * while the file named by ZABRA_TEST_DISK exists.
+ * while the file named by ZABRA_TEST_DISK exists. If the file contains a number, the disk is only
+ * slow: each write is delayed by that many ms.
  */
 
 import fs from 'node:fs';
@@ -18,15 +19,23 @@ export function stoppedBy(file: string): Record<string, string> {
 
 type Write = (...args: readonly unknown[]) => Promise<unknown>;
 
+async function passed(file: string): Promise<void> {
+  while (fs.existsSync(file)) {
+    const delayMs = Number(await fs.promises.readFile(file, 'utf8').catch(() => ''));
+    await sleep(delayMs || POLL_MS);
+    if (delayMs > 0) return;
+  }
+}
+
 /** Wraps a function of `fs` in both its forms: with a callback, and through `promisify`. */
 function stoppable(file: string, write: unknown): unknown {
   const original = write as (...args: readonly unknown[]) => void;
   const withCallback = (...args: readonly unknown[]): void => {
-    if (fs.existsSync(file)) setTimeout(() => withCallback(...args), POLL_MS);
+    if (fs.existsSync(file)) void passed(file).then(() => original(...args));
     else original(...args);
   };
   const withPromise: Write = async (...args) => {
-    while (fs.existsSync(file)) await sleep(POLL_MS);
+    await passed(file);
     return await (promisify(original) as Write)(...args);
   };
   return Object.assign(withCallback, { [promisify.custom]: withPromise });

@@ -82,7 +82,7 @@ describe('the commands of docs/tools.md', { concurrency: 1 }, () => {
         const text = await running.finally(() => clearInterval(poller));
         return /^ +[\d.]+ .* exists +-$/m.test(text) ? text : null;
       });
-      assert.equal(said.match(/^Paths and users of .* are hidden/gm)?.length, 3, said);
+      assert.equal(said.match(/^Paths and users of \S+, \S+, \S+ are hidden/gm)?.length, 1, said);
       assert.equal(JSON.parse(said.trimEnd().split('\n').at(-1) ?? '').members.length, 3);
       assert.doesNotMatch(said, /polled/);
     } finally {
