@@ -95,7 +95,7 @@ it('keeps 64-bit numbers and the compression through an edit by keyboard', async
   await page.getByText('9223372036854775807').waitFor();
   await page.getByRole('button', { name: 'Edit' }).press('Enter');
   await page.keyboard.press('Control+End');
-  for (const key of ['ArrowLeft', ...Array<string>(5).fill('Backspace')])
+  for (const key of ['ArrowLeft', 'ArrowLeft', ...Array<string>(5).fill('Backspace')])
     await page.keyboard.press(key);
   await page.keyboard.type('true');
   await assertAccessible(page);
@@ -308,19 +308,20 @@ it('shows a leader failure on the timeline, and works without a quorum', async (
   await page.getByText('3 of 3 serving').waitFor();
   const leader = await ensemble.leader();
   await leader.end('SIGKILL');
-  const events = card(page, 'Timeline').getByRole('listitem');
+  const events = card(page, 'Timeline').locator('li.event');
+  const attached = { state: 'attached' } as const;
   await events
     .filter({ hasText: `:${leader.clientPort}` })
     .getByText('The leader stopped serving')
-    .waitFor();
+    .waitFor(attached);
   await events
     .getByText(/^Left its leader: ./)
     .first()
-    .waitFor();
+    .waitFor(attached);
   await events
     .getByText(/^Serves as the leader of epoch/)
     .first()
-    .waitFor();
+    .waitFor(attached);
   await assertAccessible(page);
   const successor = await ensemble.leader();
   await ensemble.servers.find((one) => one.running && one !== successor)?.end('SIGKILL');
@@ -329,7 +330,7 @@ it('shows a leader failure on the timeline, and works without a quorum', async (
   await events
     .filter({ hasText: `:${successor.clientPort}` })
     .getByText(/^Stepped down as leader: ./)
-    .waitFor();
+    .waitFor(attached);
   await page.getByRole('link', { name: 'Tree' }).click();
   await page.getByText('Cannot reach a server that is serving clients').first().waitFor();
 });

@@ -18,8 +18,8 @@ import { Timeline } from './timeline.ts';
 import { latencyOf } from './write-latency.ts';
 
 const POLL_MS = 2000;
-/** Only every Nth poll sends more than `srvr`, because `mntr` costs a member 5 ms. */
-const POLLS_PER_FULL = 5;
+/** Polls in between send only `srvr`, because `mntr` costs a member 5 ms. */
+const FULL_POLL_MS = 10_000;
 /** Member discovery opens a session, so it is repeated rarely, and only while a page is open. */
 const DISCOVERY_MS = 60_000;
 const FIRST_DISCOVERY_MS = 5000;
@@ -38,7 +38,7 @@ export class Monitor {
   readonly #silence = new Map<string, string | null>();
   readonly #first: Promise<void>;
   #poll: Poll = { timeMs: 0, states: [] };
-  #pollCount = 0;
+  #fullPollDueMs = 0;
   #discoveredMs = 0;
   #isWatched = false;
   #timer: NodeJS.Timeout | undefined;
@@ -88,7 +88,8 @@ export class Monitor {
   async #run(): Promise<void> {
     const ask = (recent: readonly MemberState[]) =>
       askMembers(this.places, this.tls, this.#adminPort, recent);
-    const isFull = this.#pollCount++ % POLLS_PER_FULL === 0;
+    const isFull = performance.now() >= this.#fullPollDueMs;
+    if (isFull) this.#fullPollDueMs = performance.now() + FULL_POLL_MS;
     let states = await ask(isFull ? [] : this.#poll.states);
     if (states.some(({ role }) => role !== null) && (await this.#discover()))
       states = await ask([]);

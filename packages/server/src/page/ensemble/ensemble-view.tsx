@@ -18,7 +18,6 @@ const REFRESH_MS = 2000;
 const MEMBER_HEAD = [
   'Member',
   'Role',
-  'Version',
   '#Lag',
   '#Log sync',
   '#Round trip',
@@ -27,6 +26,7 @@ const MEMBER_HEAD = [
   '#Data',
   'Memory',
   '#Disk headroom',
+  'Version',
 ];
 
 export function EnsembleView({ path }: { path: string }) {
@@ -116,7 +116,6 @@ function memberRow(member: MemberRow) {
     member.address,
     <MemberName member={member} />,
     <Role member={member} />,
-    member.version ?? '–',
     member.lag || '–',
     delayText(member.syncMs),
     delayText(member.link?.roundTripMs ?? null),
@@ -125,5 +124,6 @@ function memberRow(member: MemberRow) {
     bytesText(member.dataBytes),
     <Usage ratio={member.memoryRatio} />,
     bytesText(member.diskHeadroomBytes),
+    member.version ?? '–',
   ] as const;
 }

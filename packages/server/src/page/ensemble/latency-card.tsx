@@ -20,7 +20,7 @@ export function LatencyCard({ members }: { members: readonly MemberRow[] }) {
       {longestMs === 0 && (
         <Empty>
           {isReported
-            ? 'No recent writes.'
+            ? 'No writes were measured recently.'
             : 'This needs Zabra servers with mntr in 4lw.commands.whitelist.'}
         </Empty>
       )}

@@ -5,6 +5,7 @@
  */
 
 import { useMemo, useRef, useState } from 'preact/hooks';
+import type { Draft } from '../../console/api/shapes.ts';
 import { useAction } from '../base/requests.ts';
 import { type CallError, call, type Reply } from '../base/server.ts';
 import { Dialog } from '../parts/dialog.tsx';
@@ -16,6 +17,11 @@ interface EditProps {
   readonly path: string;
   readonly znode: Reply<'value'>;
   readonly onClose: () => void;
+}
+
+/** Such a draft is not saved, because compressing it again may change the stored bytes. */
+function isSame(draft: Draft, value: Draft): boolean {
+  return (['form', 'text', 'compression'] as const).every((key) => draft[key] === value[key]);
 }
 
 export function EditDialog({ path, znode, onClose }: EditProps) {
@@ -30,14 +36,10 @@ export function EditDialog({ path, znode, onClose }: EditProps) {
   const back = useRef<HTMLButtonElement>(null);
   const hasConflict = base.value !== opened;
   const stored = useMemo(() => storedOf(draft, opened), [draft]);
-  // Saving the same text would compress it again, which may change the stored bytes.
-  const isSame = (['form', 'text', 'compression'] as const).every(
-    (key) => stored[key] === base.value[key],
-  );
   const save = async (): Promise<void> => {
     const { czxid, version } = base.stat;
     try {
-      if (!isSame) await call('write', { path, czxid, version, ...stored });
+      if (!isSame(stored, base.value)) await call('write', { path, czxid, version, ...stored });
       onClose();
     } catch (error) {
       if ((error as CallError).kind !== 'conflict') throw error;
