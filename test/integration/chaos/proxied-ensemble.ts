@@ -1,6 +1,7 @@
 /**
  * ProxiedEnsemble: real servers that reach each other through proxies in this process, so that a
- * test can partition or slow them without privileges. A blocked connection stays open and passes nothing.
+ * test can partition or slow them without privileges. A blocked connection stays open and
+ * passes nothing.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -161,7 +161,7 @@ for (const width of WIDTHS) {
   });
 }
 
-it("attributes a write's time to slow disks, and leads from the finding to the member", async () => {
+it("attributes a write's time to slow disks, and links each finding to its member", async () => {
   const leader = await ensemble.leader();
   const followers = ensemble.servers.filter((one) => one !== leader);
   const visitor = await running.visitor();

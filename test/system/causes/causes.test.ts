@@ -81,30 +81,23 @@ async function watched(prepare: Injection['prepare'], use: (parts: Watched) => P
 
 function testInjection(injection: Injection, repetition: number): void {
   const onLeader = injection.sparesLeader !== true && repetition % 2 === 0;
-  it(`names ${injection.name}, on ${onLeader ? 'the leader' : 'a follower'} (${repetition})`, (test) =>
+  const where = onLeader ? 'the leader' : 'a follower';
+  it(`names ${injection.name}, on ${where} (${repetition})`, (test) =>
     watched(injection.prepare, async ({ ensemble, visitor, ...scene }) => {
       assert.deepEqual((await visitor.call('ensemble', {})).findings, []);
       const leader = await ensemble.leader();
       const victim = ensemble.servers.find((one) => (one === leader) === onLeader) ?? leader;
       const sid = ensemble.servers.indexOf(victim) + 1;
+      await injection.inject({ ...scene, victim, sid });
       const startMs = performance.now();
-      const named = async (): Promise<Finding[]> => {
-        const shown = await waitFor(
-          'a finding',
-          NAMED_MS_MAX,
-          async () => {
-            const { findings } = await visitor.call('ensemble', {});
-            return findings.length > 0 ? findings : null;
-          },
-          POLL_MS,
-        );
-        const { code, findings } = await statusOf(ensemble);
-        assert.equal(code, Number(findings.some(({ isFault }) => isFault)));
-        return [...shown, ...findings];
+      const firstShown = async () => {
+        const { findings } = await visitor.call('ensemble', {});
+        return findings.length > 0 ? findings : null;
       };
-      const naming = named();
-      await Promise.race([injection.inject({ ...scene, victim, sid }), naming]);
-      const findings = await naming;
+      const shown = await waitFor('a finding', NAMED_MS_MAX, firstShown, POLL_MS);
+      const status = await statusOf(ensemble);
+      assert.equal(status.code, Number(status.findings.some(({ isFault }) => isFault)));
+      const findings = [...shown, ...status.findings];
       const elapsedMs = Math.round(performance.now() - startMs);
       test.diagnostic(`${elapsedMs} ms: ${findings.map(({ evidence }) => evidence).join('; ')}`);
       assert.deepEqual(namesOf(findings), Array(2).fill(`${injection.cause} ${sid}`));

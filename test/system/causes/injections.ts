@@ -11,6 +11,7 @@ import type { ProxiedEnsemble } from '../../integration/chaos/proxied-ensemble.t
 import { RawClient } from '../../integration/process/raw-client.ts';
 import type { ServerProcess } from '../../integration/process/server-process.ts';
 import { stoppedBy } from '../../integration/process/test-disk.ts';
+import { waitFor } from '../../integration/process/wait-for.ts';
 
 export interface Scene {
   readonly victim: ServerProcess;
@@ -27,6 +28,7 @@ export interface Injection {
   readonly sparesLeader?: true;
   /** Called for each server before it starts. */
   prepare?(server: ServerProcess): void;
+  /** Returns, or resolves, once the cause exists. */
   inject(scene: Scene): unknown;
 }
 
@@ -36,6 +38,15 @@ const RETRANSMISSION_MS = 200;
 const diskFileOf = ({ configFile }: ServerProcess): string => join(dirname(configFile), 'slow');
 const dataOf = ({ configFile }: ServerProcess): string =>
   join(dirname(configFile), 'data/version-2');
+
+async function starve({ victim, signal }: Scene): Promise<void> {
+  while (!signal.aborted) {
+    victim.freeze(true);
+    await pause(350);
+    victim.freeze(false);
+    await pause(50);
+  }
+}
 
 export const INJECTIONS: readonly Injection[] = [
   {
@@ -61,14 +72,7 @@ export const INJECTIONS: readonly Injection[] = [
   {
     name: 'a process that runs for an eighth of the time',
     cause: 'starved-process',
-    inject: async ({ victim, signal }) => {
-      while (!signal.aborted) {
-        victim.freeze(true);
-        await pause(350);
-        victim.freeze(false);
-        await pause(50);
-      }
-    },
+    inject: (scene) => void starve(scene),
   },
   {
     name: 'a client that sends reads as fast as it can',
@@ -92,15 +96,17 @@ export const INJECTIONS: readonly Injection[] = [
   {
     name: 'a memory limit that the data approaches',
     cause: 'low-memory',
-    inject: async ({ victim, client, signal }) => {
+    inject: async ({ victim, client }) => {
       await victim.end('SIGTERM');
-      appendFileSync(victim.configFile, '\nzabra.memoryLimit=256m\n');
+      appendFileSync(victim.configFile, '\nzabra.memoryLimit=192m\n');
       victim.start();
       await victim.waitUntilServing();
       const data = new Uint8Array(500_000);
-      while (!signal.aborted && !/Memory is (?:low|full)/.test(victim.log())) {
-        await client.create('/fill-', data, { sequential: true }).catch(() => pause(100));
-      }
+      await waitFor('a shortage of memory', 180_000, async () => {
+        if (/Memory is (?:low|full)/.test(victim.log())) return true;
+        await client.create('/fill-', data, { sequential: true });
+        return false;
+      });
     },
   },
   {

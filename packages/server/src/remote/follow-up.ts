@@ -1,6 +1,6 @@
 /**
  * Takes the measurements for findings that need a second question: whether a member that is behind
- * catches up, and which client keeps a busy member busy. A healthy, quiet ensemble is asked nothing.
+ * catches up, and which client keeps a busy member busy. A quiet ensemble is asked nothing.
  */
 
 import { setTimeout as pause } from 'node:timers/promises';

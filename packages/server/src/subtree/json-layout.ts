@@ -1,6 +1,6 @@
 /**
- * Lays out JSON text without converting it to values, so that numbers, escapes and repeated keys are
- * preserved exactly.
+ * Lays out JSON text without converting it to values, so that numbers, escapes and repeated keys
+ * are preserved exactly.
  */
 
 const DEPTH_MAX = 100;
