@@ -66,6 +66,7 @@ const ROWS: readonly (readonly [name: string, members: Measured[], findings: str
   ['a single server with a very slow disk', [{ sync: 100 }], ['slow-disk 1']],
   ['syncs and round trips that pauses explain', [{}, { sync: 30, trip: 30, pause: 15 }, {}], []],
   ['a slow link', [{}, {}, { trip: 40 }], ['slow-link 3']],
+  ['a late learner whose pauses are unknown', [{}, { trip: 300, timing: timingOf(new Map()) }], []],
   ['slow links to the leader', [{}, { trip: 120 }, { trip: 130 }], ['slow-link 1']],
   ['members that are equally far apart', [{}, { trip: 40 }, { trip: 50 }], []],
   ['a starved follower', [{}, { pause: 90, sync: 300, trip: 300 }, {}], ['starved-process 2']],

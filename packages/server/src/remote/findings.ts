@@ -172,8 +172,12 @@ function lagging(state: MemberState, states: readonly MemberState[]): Verdict | 
 /** If the links to all of a member's learners are slow, that member is named instead of them. */
 function slowLink(state: MemberState, states: readonly MemberState[]): Verdict | null {
   const roundTripOf = (one: MemberState) => linkOf(one, states)?.roundTripMs ?? null;
-  const excessOf = (learner: MemberState, master: MemberState): string | null =>
-    excess(learner, states, roundTripOf, (pauseOf(learner) ?? 0) + (pauseOf(master) ?? 0));
+  const excessOf = (learner: MemberState, master: MemberState): string | null => {
+    const pauseMs = pauseOf(learner);
+    // A learner that does not report its pauses may be starved.
+    if (pauseMs === null) return null;
+    return excess(learner, states, roundTripOf, pauseMs + (pauseOf(master) ?? 0));
+  };
   const isHub = (master: MemberState): boolean => {
     const learners = states.filter((one) => linkOf(one, states)?.master === master);
     return learners.length > 1 && learners.every((one) => excessOf(one, master) !== null);

@@ -130,8 +130,9 @@ export class RecentTiming {
     ]);
   }
 
+  /** Needs one slice more, so that a starved learner reports its pauses before they show here. */
   get roundTripMs(): NumberSet {
-    return this.#medians(({ roundTripMs }) => roundTripMs);
+    return this.#medians(({ roundTripMs }) => roundTripMs, SLICES_MIN + 1);
   }
 
   #endSlice(start: Totals): void {
@@ -147,15 +148,18 @@ export class RecentTiming {
     this.#start = end;
   }
 
-  #medians(read: (slice: Slice) => Iterable<readonly [string | number, number | null]>): NumberSet {
+  #medians(
+    read: (slice: Slice) => Iterable<readonly [string | number, number | null]>,
+    rank = SLICES_MIN,
+  ): NumberSet {
     const lists = new Map<string, number[]>();
     for (const [key, value] of this.#slices.flatMap((slice) => [...read(slice)])) {
       if (value !== null) lists.set(String(key), [...(lists.get(String(key)) ?? []), value]);
     }
-    // The third highest value, which is the median of a full window.
+    // The value that `rank` slices reach. The third highest is the median of a full window.
     return new Map(
       [...lists].flatMap(([key, values]) => {
-        const value = values.sort((a, b) => b - a)[SLICES_MIN - 1];
+        const value = values.sort((a, b) => b - a)[rank - 1];
         return value === undefined ? [] : [[key, value] as const];
       }),
     );
