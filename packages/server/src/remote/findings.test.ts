@@ -70,7 +70,7 @@ const ROWS: readonly (readonly [name: string, members: Measured[], findings: str
   ['slow links to the leader', [{}, { trip: 120 }, { trip: 130 }], ['slow-link 1']],
   ['members that are equally far apart', [{}, { trip: 40 }, { trip: 50 }], []],
   ['a starved follower', [{}, { pause: 90, sync: 300, trip: 300 }, {}], ['starved-process 2']],
-  ['a starved leader', [{ pause: 150 }, { trip: 160 }, { trip: 160 }], ['starved-process 1']],
+  ['a starved leader', [{ pause: 150 }, { trip: 340 }, { trip: 160 }], ['starved-process 1']],
   ['pauses from its own work', [{}, { pause: 90, cpu: 0.9 }, {}], []],
   ['a flood of requests', [{}, { ...traffic(9000, 9500), pause: 40 }, {}], ['flooding-client 2']],
   ['a flood of bytes', [traffic(50, 900, 50 << 20), {}, {}], ['flooding-client 1']],

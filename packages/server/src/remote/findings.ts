@@ -174,8 +174,8 @@ function slowLink(state: MemberState, states: readonly MemberState[]): Verdict |
   const roundTripOf = (one: MemberState) => linkOf(one, states)?.roundTripMs ?? null;
   const excessOf = (learner: MemberState, master: MemberState): string | null => {
     const pauseMs = pauseOf(learner);
-    // A learner that does not report its pauses may be starved.
-    if (pauseMs === null) return null;
+    // The link cannot be judged if either end is starved, or may be.
+    if (pauseMs === null || starvedProcess(master, states) !== null) return null;
     return excess(learner, states, roundTripOf, pauseMs + (pauseOf(master) ?? 0));
   };
   const isHub = (master: MemberState): boolean => {
