@@ -4,18 +4,24 @@
  * overwrite it.
  */
 
-import { useRef, useState } from 'preact/hooks';
+import { useMemo, useRef, useState } from 'preact/hooks';
+import type { Draft } from '../../console/api/shapes.ts';
 import { useAction } from '../base/requests.ts';
 import { type CallError, call, type Reply } from '../base/server.ts';
 import { Dialog } from '../parts/dialog.tsx';
 import { ValueDifference } from '../parts/difference.tsx';
 import { Notice, StatusOf } from '../parts/states.tsx';
-import { DraftEditor, draftOf, whyNotJson } from './draft-editor.tsx';
+import { DraftEditor, draftOf, storedOf, whyNotJson } from './draft-editor.tsx';
 
 interface EditProps {
   readonly path: string;
   readonly znode: Reply<'value'>;
   readonly onClose: () => void;
+}
+
+/** Such a draft is not saved, because compressing it again may change the stored bytes. */
+function isSame(draft: Draft, value: Draft): boolean {
+  return (['form', 'text', 'compression'] as const).every((key) => draft[key] === value[key]);
 }
 
 export function EditDialog({ path, znode, onClose }: EditProps) {
@@ -29,10 +35,11 @@ export function EditDialog({ path, znode, onClose }: EditProps) {
   const action = useAction();
   const back = useRef<HTMLButtonElement>(null);
   const hasConflict = base.value !== opened;
+  const stored = useMemo(() => storedOf(draft, opened), [draft]);
   const save = async (): Promise<void> => {
     const { czxid, version } = base.stat;
     try {
-      await call('write', { path, czxid, version, ...draft });
+      if (!isSame(stored, base.value)) await call('write', { path, czxid, version, ...stored });
       onClose();
     } catch (error) {
       if ((error as CallError).kind !== 'conflict') throw error;
@@ -42,13 +49,13 @@ export function EditDialog({ path, znode, onClose }: EditProps) {
     }
   };
   const saving = hasConflict ? `Replace version ${base.stat.version}` : 'Save';
-  const complaint = isReviewing ? whyNotJson(draft) : null;
   return (
     <Dialog
       title={`Edit ${path}`}
       submit={isReviewing ? saving : 'Review changes'}
       isDangerous={isReviewing && hasConflict}
       isBusy={action.isBusy}
+      isInvalid={whyNotJson(draft) !== null}
       isDirty={draft !== first}
       more={
         isReviewing && (
@@ -71,8 +78,7 @@ export function EditDialog({ path, znode, onClose }: EditProps) {
       )}
       {!isReviewing && <DraftEditor draft={draft} onChange={setDraft} />}
       {isReviewing && <h3>Your change to version {base.stat.version}</h3>}
-      {isReviewing && <ValueDifference before={base.value} after={draft} />}
-      {complaint !== null && <Notice tone="warn">{complaint}</Notice>}
+      {isReviewing && <ValueDifference before={base.value} after={stored} />}
       <StatusOf of={action} />
     </Dialog>
   );

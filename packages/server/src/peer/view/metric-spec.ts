@@ -7,6 +7,8 @@ import type { Overload } from '../overload/overload.ts';
 import type { IntegrityView } from './integrity.ts';
 import type { LimitMonitor } from './limit-monitor.ts';
 
+type Timing = Record<'stageMs' | 'delayMs' | 'loadRatio' | 'roundTripMs', NumberSet>;
+
 export interface MetricView {
   readonly server: Pick<ServerContext, 'state' | 'disk' | 'pace'>;
   readonly stats: ServerStats;
@@ -24,6 +26,7 @@ export interface MetricView {
   /** The memory of the transactions that are kept or queued for the disk and other members. */
   readonly replicationBytes: number;
   readonly limits: Pick<LimitMonitor, 'quotas' | 'quotaRefusals' | 'sequences' | 'lists'>;
+  readonly timing: Readonly<Timing>;
   readonly uptimeMs: number;
   readonly quorumSize: number;
   readonly learnerCount: number;
