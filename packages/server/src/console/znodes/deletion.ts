@@ -75,7 +75,7 @@ async function survey(access: Access, root: string, job: Job) {
         const reason = `it has more than ${counted(DELETED_COUNT_MAX, 'znode')}`;
         throw new Refusal(
           'limit',
-          `Cannot delete "${root}": ${reason}. Use "deleteall" in zkCli.sh`,
+          `Cannot delete "${root}": ${reason}. Use "zabra tree rm"`,
         );
       }
       if (ephemeralOwner !== 0n) ephemeralCount++;
