@@ -1,4 +1,5 @@
-# Value names match Bitnami's chart where possible. docs/kubernetes-migration.md lists the rest.
+# Value names match Bitnami's chart where possible. docs/guides/kubernetes-migration.md lists the
+# rest.
 global:
   # Overrides image.registry.
   imageRegistry: ''
@@ -246,7 +247,7 @@ restore:
   # claims.
   backup: ''
 
-# The web console; see docs/console.md.
+# The web console; see docs/guides/console.md.
 console:
   enabled: false
   allowEdits: false

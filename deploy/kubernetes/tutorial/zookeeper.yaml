@@ -1,6 +1,6 @@
 # The ensemble from the tutorial "Running ZooKeeper, A Distributed System Coordinator", with the
-# same objects, names and flags, but Zabra's image. See docs/kubernetes-tutorial.md. Use it only for
-# learning; otherwise use ../production.
+# same objects, names and flags, but Zabra's image. See docs/guides/kubernetes-tutorial.md. Use it
+# only for learning; otherwise use ../production.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources c679d93140ef2b7e
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources 159f1fdcf2a60d00
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1

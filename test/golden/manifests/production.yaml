@@ -1,9 +1,9 @@
-# kustomize build deploy/kubernetes/production/base # sources 25c9a7e58ee513b9
+# kustomize build deploy/kubernetes/production/base # sources e5c004e27f8f4f91
 apiVersion: v1
 data:
   zoo.cfg: |
-    # Settings for all servers; see docs/configuration.md. Members and ports are options of "zabra k8s
-    # start".
+    # Settings for all servers; see docs/reference/configuration.md. Members and ports are options of
+    # "zabra k8s start".
     dataDir=/var/lib/zookeeper/data
     dataLogDir=/var/lib/zookeeper/log
     tickTime=2000
@@ -24,7 +24,7 @@ data:
     zabra.healthPort=8080
 kind: ConfigMap
 metadata:
-  name: zk-config-4tf7mt5hff
+  name: zk-config-8467g7f2gh
 ---
 apiVersion: v1
 kind: Service
@@ -190,7 +190,7 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       volumes:
       - configMap:
-          name: zk-config-4tf7mt5hff
+          name: zk-config-8467g7f2gh
         name: config
       - name: admin
         secret:

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/tls # sources 25c9a7e58ee513b9
+# kustomize build deploy/kubernetes/production/overlays/tls # sources e5c004e27f8f4f91
 apiVersion: v1
 data:
   tls.cfg: |
@@ -20,8 +20,8 @@ data:
     ssl.quorum.hostnameVerification=true
     ssl.quorum.clientHostnameVerification=false
   zoo.cfg: |
-    # Settings for all servers; see docs/configuration.md. Members and ports are options of "zabra k8s
-    # start".
+    # Settings for all servers; see docs/reference/configuration.md. Members and ports are options of
+    # "zabra k8s start".
     dataDir=/var/lib/zookeeper/data
     dataLogDir=/var/lib/zookeeper/log
     tickTime=2000
@@ -42,7 +42,7 @@ data:
     zabra.healthPort=8080
 kind: ConfigMap
 metadata:
-  name: zk-config-hg6hdg2k99
+  name: zk-config-588gg4h824
 ---
 apiVersion: v1
 kind: Service
@@ -212,7 +212,7 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       volumes:
       - configMap:
-          name: zk-config-hg6hdg2k99
+          name: zk-config-588gg4h824
         name: config
       - name: admin
         secret:

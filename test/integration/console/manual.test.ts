@@ -22,7 +22,7 @@ it('serves the page at the address that each documented command prints', async (
     const authority = new Authority();
     const holder = authority.issue({ subject: [[CN, 'console']], dnsNames: ['zk.example.com'] });
     const pem = writePem(directory, 'console.pem', holder);
-    const text = new ManualPage('docs/console.md').lines.join('\n');
+    const text = new ManualPage('docs/guides/console.md').lines.join('\n');
     const lines = text.replaceAll('\\\n', ' ').split('\n');
     assert.equal(lines.length, 4);
     for (const line of lines) {

@@ -1,5 +1,5 @@
 /**
- * Takes the pictures of docs/console.md from a local ensemble with example data.
+ * Takes the pictures of docs/guides/console.md from a local ensemble with example data.
  *
  *   node test/dist/integration/console/pictures.js [DIRECTORY]
  *

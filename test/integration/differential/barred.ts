@@ -1,7 +1,7 @@
 /**
  * The inputs that programs exclude, each with a name and a reason. Some crash or hang the Java
  * server, some make its reply nondeterministic, and some get a deliberately different reply from
- * Zabra that would affect every later reply. `docs/compatibility.md` lists them.
+ * Zabra that would affect every later reply. `docs/internals/compatibility.md` lists them.
  */
 
 import { CreateMode, isEphemeralMode, OpCode } from '@zabra/protocol';

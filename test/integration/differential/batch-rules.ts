@@ -1,7 +1,7 @@
 /**
  * Restrictions on a request's position in a batch. They avoid cases in which the Java server's
  * reply depends on timing: its threads validate some things against the applied state and others
- * against pending writes. `docs/compatibility.md` lists the rules.
+ * against pending writes. `docs/internals/compatibility.md` lists the rules.
  */
 
 import { OpCode } from '@zabra/protocol';

@@ -1,4 +1,7 @@
-/** Checks that `docs/compatibility.md` matches the differential test's tables of exceptions. */
+/**
+ * Checks that `docs/internals/compatibility.md` matches the differential test's tables of
+ * exceptions.
+ */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -7,7 +10,7 @@ import { describe, it } from 'node:test';
 import { ROOT } from '../process/server-process.ts';
 import { SECTIONS } from './sections.ts';
 
-const page = readFileSync(join(ROOT, 'docs/compatibility.md'), 'utf8');
+const page = readFileSync(join(ROOT, 'docs/internals/compatibility.md'), 'utf8');
 
 /** Rows of the table under a heading. */
 function rowsUnder(heading: string): string[] {
@@ -20,7 +23,7 @@ function rowsUnder(heading: string): string[] {
     .filter((line) => line.startsWith('| `'));
 }
 
-describe('docs/compatibility.md', () => {
+describe('docs/internals/compatibility.md', () => {
   for (const [heading, table] of SECTIONS) {
     it(`lists what is "${heading}", and why`, () => {
       const wanted = table.map(({ name, reason }) => `| \`${name}\` | ${reason} |`);

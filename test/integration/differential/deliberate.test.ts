@@ -1,7 +1,7 @@
 /**
  * Tests Zabra's replies to the inputs that the differential test excludes, on which Apache's server
  * replies differently, crashes or is nondeterministic. Each case has the name that it has in
- * `docs/compatibility.md`.
+ * `docs/internals/compatibility.md`.
  */
 
 import assert from 'node:assert/strict';

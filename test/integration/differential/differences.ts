@@ -1,7 +1,7 @@
 /**
  * The intentional differences between Zabra's replies and those of an Apache version. Each one
  * normalizes exactly one thing in both transcripts of a step before they are compared.
- * `docs/compatibility.md` lists them.
+ * `docs/internals/compatibility.md` lists them.
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';

@@ -2,7 +2,7 @@
  * The differential test: for operations generated from a seed, clients must see the same from Zabra
  * as from a real Apache ZooKeeper server. `ZABRA_DIFF_SEED` repeats a run, `ZABRA_DIFF_COUNT` sets
  * the number of operations against 3.9.5 (other runs scale with it), and `ZABRA_DIFF_VERSION`
- * selects one server. `docs/compatibility.md` lists the exceptions.
+ * selects one server. `docs/internals/compatibility.md` lists the exceptions.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
  * ExchangedServer: an ensemble member that switches implementation but keeps its files. Only the
- * commands in docs/migration.md stop and start it. This file supplies their parameters and stops
- * any process that is left after a test.
+ * commands in docs/guides/migration.md stop and start it. This file supplies their parameters and
+ * stops any process that is left after a test.
  */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Checks that the table of Java equivalents in docs/client.md lists exactly the public methods of
- * the Java client.
+ * Checks that the table of Java equivalents in docs/internals/client.md lists exactly the public
+ * methods of the Java client.
  */
 
 import assert from 'node:assert/strict';
@@ -20,8 +20,8 @@ function publicMethods(): Set<string> {
   return new Set([...listing.matchAll(/(\w+)\(/g)].map(([, name = '']) => name));
 }
 
-test('docs/client.md lists every method of the Java client', () => {
-  const text = readFileSync(join(ROOT, 'docs/client.md'), 'utf8');
+test('docs/internals/client.md lists every method of the Java client', () => {
+  const text = readFileSync(join(ROOT, 'docs/internals/client.md'), 'utf8');
   const table = /<!-- table: java -->\n([^]*?)<!-- end of table -->/.exec(text)?.[1] ?? '';
   const firstCells = table.split('\n').map((row) => /^\| ([^|]*) \|/.exec(row)?.[1] ?? '');
   const named = firstCells.flatMap((cell) => [...cell.matchAll(/`(\w+)`/g)].map(([, n = '']) => n));

@@ -157,8 +157,8 @@ describe('manifests and chart', () => {
     );
   });
 
-  it('the examples of docs/kubernetes.md render: kubectl apply -k . and helm install', () => {
-    const page = new ManualPage('docs/kubernetes.md');
+  it('the examples of the Kubernetes guide render: kubectl apply -k . and helm install', () => {
+    const page = new ManualPage('docs/guides/kubernetes.md');
     const folder = mkdtempSync(join(ROOT, 'deploy/example-'));
     try {
       const kustomization = page.block('kind: Kustomization').replaceAll('- deploy/', '- ../');

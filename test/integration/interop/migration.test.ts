@@ -1,8 +1,8 @@
 /**
- * Tests a migration with the commands of docs/migration.md as written. Three Apache servers, under
- * a steady load of writers, lock holders, watchers and ephemerals, are replaced by Zabra one at a
- * time on the same data directories. For the newest version, the migration is then reversed. No
- * acknowledged write may be lost, no session may expire, the watch guarantees must hold, and all
+ * Tests a migration with the commands of docs/guides/migration.md as written. Three Apache servers,
+ * under a steady load of writers, lock holders, watchers and ephemerals, are replaced by Zabra one
+ * at a time on the same data directories. For the newest version, the migration is then reversed.
+ * No acknowledged write may be lost, no session may expire, the watch guarantees must hold, and all
  * members must have the same data at the end.
  */
 
@@ -82,7 +82,7 @@ async function drill(apache: ServerKind, comesBack: boolean): Promise<void> {
     kinds: [apache, apache, apache],
     extra: ['snapCount=400', 'preAllocSize=64', ...EAGER_SCRUB],
   });
-  const steps = new DocumentedSteps(join(ROOT, 'docs/migration.md'));
+  const steps = new DocumentedSteps(join(ROOT, 'docs/guides/migration.md'));
   const ports = ensemble.servers.map(({ clientPort }) => clientPort);
   const servers = ensemble.servers.map(
     (server) => new ExchangedServer(steps, apache, server, ports),

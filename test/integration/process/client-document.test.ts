@@ -1,6 +1,6 @@
 /**
- * Runs each example in docs/client.md as a separate program against three Zabra servers, and checks
- * that it prints what its comments say. Only the addresses are substituted, and the ensemble
+ * Runs each example in the client's pages as a separate program against three Zabra servers, and
+ * checks that it prints what its comments say. Only the addresses are substituted, and the ensemble
  * starts empty.
  */
 
@@ -17,7 +17,8 @@ import { ROOT } from './server-process.ts';
 const run = promisify(execFile);
 const TIMEOUT_MS = 60_000;
 
-const TEXT = readFileSync(join(ROOT, 'docs/client.md'), 'utf8');
+const PAGES = ['docs/guides/client.md', 'docs/reference/client.md', 'docs/internals/client.md'];
+const TEXT = PAGES.map((page) => readFileSync(join(ROOT, page), 'utf8')).join('\n');
 
 interface Example {
   /** The heading of the example's section. */
@@ -56,7 +57,7 @@ function moduleOf(code: string, servers: string): string {
   ].join('\n');
 }
 
-describe('the examples of docs/client.md', { concurrency: 1 }, () => {
+describe("the examples of the client's pages", { concurrency: 1 }, () => {
   const examples = examplesIn(TEXT);
   const directory = mkdtempSync(join(tmpdir(), 'zabra-document-'));
   let fixture: ClientFixture;

@@ -72,7 +72,7 @@ test('adds a server over TLS, if the server lines have no client ports', async (
   });
 });
 
-test('the commands of docs/membership.md work with the default ports and text output', (t) => {
+test('the commands of the membership guide work with the default ports and text output', (t) => {
   const home = makeDirectory();
   t.after(() => fs.rmSync(home, { recursive: true }));
   fs.writeFileSync(join(home, 'super.auth'), `${LOGIN[1]}\n`);
@@ -84,7 +84,7 @@ test('the commands of docs/membership.md work with the default ports and text ou
     const first = [1, 2, 3].map((sid) => `server.${sid}=127.0.0.${sid}:${quorum}:${election}`);
     for (const sid of [1, 2, 3]) start(sid, [...RECONFIG, ...first]);
     await members.server(1).waitUntilServing();
-    const block = new ManualPage('docs/membership.md').block('zabra member add');
+    const block = new ManualPage('docs/guides/membership.md').block('zabra member add');
     for (const line of block.replaceAll(':2181', `:${port}`).split('\n')) {
       const [, ...args] = line.replaceAll('zk', '127.0.0.').replace(/ +#.*/, '').split(' ');
       const program = new Program(process.execPath, [ZABRA, ...args], { cwd: home });

@@ -1,11 +1,11 @@
 /**
  * The responses to operators that differ from Apache's, each with the reason shown in
- * docs/compatibility.md. Lines have the format of `operator-answers`.
+ * docs/reference/compatibility.md. Lines have the format of `operator-answers`.
  */
 
 interface Difference {
   readonly lines: RegExp;
-  /** The name of the responses in docs/compatibility.md. */
+  /** The name of the responses in docs/reference/compatibility.md. */
   readonly what: string;
   readonly why: string;
 }

@@ -1,4 +1,7 @@
-/** Runs the commands of docs/tools.md and docs/backups.md, substituting only the locations. */
+/**
+ * Runs the commands of docs/guides/tools.md and docs/guides/backups.md, substituting only the
+ * locations.
+ */
 
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
@@ -13,8 +16,8 @@ import { PATIENT, TestEnsemble } from './ensemble.ts';
 import { ROOT } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
-const page = new ManualPage('docs/tools.md');
-const backups = new ManualPage('docs/backups.md');
+const page = new ManualPage('docs/guides/tools.md');
+const backups = new ManualPage('docs/guides/backups.md');
 const home = fs.mkdtempSync(join(os.tmpdir(), 'zabra-tools-'));
 let servers: TestServers;
 let old: TestServers;
@@ -49,7 +52,7 @@ function run(
   });
 }
 
-describe('the commands of docs/tools.md', { concurrency: 1 }, () => {
+describe('the commands of docs/guides/tools.md', { concurrency: 1 }, () => {
   before(async () => {
     fs.mkdirSync(`${home}/bin`);
     const program = join(ROOT, 'packages/server/dist/bin/zabra.js');

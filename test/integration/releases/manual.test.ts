@@ -112,7 +112,7 @@ describe('the guard', () => {
 
 /** A page is followed from top to bottom, but each block of the command reference stands alone. */
 function partOf({ page, line }: Example): string {
-  return page === 'docs/commands.md' ? `${page}:${line}` : page;
+  return page.endsWith('/commands.md') ? `${page}:${line}` : page;
 }
 
 function report({ page, line, text }: Example, why: string): string {

@@ -1,5 +1,5 @@
 /**
- * Checks that each Apache ZooKeeper security advisory in docs/security.md has a test whose name
+ * Checks that each Apache ZooKeeper security advisory in SECURITY.md has a test whose name
  * contains its ID, or a sentence on why it does not apply. Also checks that every advisory that a
  * test names is in that document.
  */
@@ -14,7 +14,7 @@ const ROW = /^\| \[?(CVE-\d{4}-\d+)\b.*\|$/gm;
 const NOT_APPLICABLE = /\| Not applicable: [^|]{20,}\|$/;
 
 const sources = readSources();
-const page = sources.find(({ path }) => path === 'docs/security.md')?.text ?? '';
+const page = sources.find(({ path }) => path === 'SECURITY.md')?.text ?? '';
 const rows = new Map([...page.matchAll(ROW)].map(([row, id = '']) => [id, row]));
 const tested = new Set(
   sources
@@ -23,8 +23,8 @@ const tested = new Set(
     .flatMap(({ name }) => name.match(ID) ?? []),
 );
 
-test('every advisory in docs/security.md has a test, or is marked as not applicable', () => {
-  assert.notEqual(rows.size, 0, 'docs/security.md has no table of advisories');
+test('every advisory in SECURITY.md has a test, or is marked as not applicable', () => {
+  assert.notEqual(rows.size, 0, 'SECURITY.md has no table of advisories');
   const untested = [...rows].filter(([id, row]) => !tested.has(id) && !NOT_APPLICABLE.test(row));
   assert.deepEqual(
     untested.map(([id]) => id),
@@ -32,7 +32,7 @@ test('every advisory in docs/security.md has a test, or is marked as not applica
   );
 });
 
-test('every advisory that a test names is in docs/security.md', () => {
+test('every advisory that a test names is in SECURITY.md', () => {
   assert.deepEqual(
     [...tested].filter((id) => !rows.has(id)),
     [],

@@ -1,5 +1,6 @@
 /**
- * Checks that docs/client-api.md has the declaration and comment of every `@zabra/client` export.
+ * Checks that docs/reference/client-api.md has the declaration and comment of every `@zabra/client`
+ * export.
  */
 
 import assert from 'node:assert/strict';
@@ -37,5 +38,5 @@ it('the API reference matches the types', () => {
   const sections = [...found]
     .toSorted(([a], [b]) => (a.toLowerCase() < b.toLowerCase() ? -1 : 1))
     .map(([name, text]) => `## ${name}\n\n\`\`\`ts\n${text}\n\`\`\``);
-  expectTable('docs/client-api.md', 'api', sections.join('\n\n'));
+  expectTable('docs/reference/client-api.md', 'api', sections.join('\n\n'));
 });

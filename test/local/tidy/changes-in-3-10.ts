@@ -2,7 +2,7 @@
  * The differences between Apache ZooKeeper 3.9.5 and 3.10.0 that are visible to clients, members or
  * operators or on disk, each with Zabra's behavior and its test. Zabra follows 3.10.0 where that is
  * safer and users of 3.9 lose nothing. `tidy.test.ts` checks that the tests exist and that
- * docs/compatibility.md has the rows.
+ * docs/internals/compatibility.md has the rows.
  */
 
 export interface Change {
@@ -132,7 +132,7 @@ export const CHANGES_IN_3_10: readonly Change[] = [
   },
 ];
 
-/** The table rows for docs/compatibility.md. */
+/** The table rows for docs/internals/compatibility.md. */
 export function changeRows(): string {
   const rows = CHANGES_IN_3_10.map(({ before, since, ours }) => {
     return `| ${before} | ${since} | ${ours} |`;

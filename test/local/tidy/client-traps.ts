@@ -1,7 +1,7 @@
 /**
  * The traps of the client protocol (client-protocol.md 21): rules that are easy to get wrong and
- * that some client depends on. `tidy.test.ts` checks that each has a row in docs/protocol.md and a
- * test whose name starts with `trap` and its number.
+ * that some client depends on. `tidy.test.ts` checks that each has a row in
+ * docs/internals/protocol.md and a test whose name starts with `trap` and its number.
  */
 
 import type { Source } from './sources.ts';
@@ -86,14 +86,14 @@ export function trapOf({ name }: NamedTest): number {
   return Number(TRAP.exec(name)?.[1] ?? 0);
 }
 
-/** The table rows for docs/protocol.md: number, rule, and where it is tested. */
+/** The table rows for docs/internals/protocol.md: number, rule, and where it is tested. */
 export function trapRows(tests: readonly NamedTest[]): string {
   const rows = CLIENT_TRAPS.map((rule, index) => {
     const paths = new Set(
       tests.filter((test) => trapOf(test) === index + 1).map(({ path }) => path),
     );
     const links = [...paths].map(
-      (path) => `[${path.slice(path.lastIndexOf('/') + 1)}](../${path})`,
+      (path) => `[${path.slice(path.lastIndexOf('/') + 1)}](../../${path})`,
     );
     return `| ${index + 1} | ${rule} | ${links.join(', ')} |`;
   });

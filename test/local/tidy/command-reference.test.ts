@@ -19,14 +19,14 @@ function helpOf(command: Command): string {
   return text;
 }
 
-test('docs/commands.md has the help of every public command', () => {
+test('docs/reference/commands.md has the help of every public command', () => {
   const sections = [...commands]
     .toSorted(([one], [other]) => (one < other ? -1 : 1))
     .map(([name, command]) => {
       const heading = name.split(' ').length > 2 ? '###' : '##';
       return `${heading} ${name}\n\n\`\`\`text\n${helpOf(command)}\`\`\``;
     });
-  expectTable('docs/commands.md', 'commands', sections.join('\n\n'));
+  expectTable('docs/reference/commands.md', 'commands', sections.join('\n\n'));
 });
 
 test('internal commands are not listed, and still have help', () => {

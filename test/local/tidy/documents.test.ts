@@ -16,34 +16,38 @@ import { expectTable, ROOT } from './generated-table.ts';
 /** Tables of the protocol itself, not of our server. */
 const SPECIFIED: ReadonlySet<string> = new Set(['records', 'numbers']);
 
-test('docs/protocol.md has the tables of the operations', () => {
-  for (const [name, table] of protocolTables()) expectTable('docs/protocol.md', name, table);
+test('docs/internals/protocol.md has the tables of the operations', () => {
+  for (const [name, table] of protocolTables())
+    expectTable('docs/internals/protocol.md', name, table);
 });
 
 test('the specification of the client protocol has the same tables where it has any', () => {
   const shared = [...protocolTables()].filter(([name]) => SPECIFIED.has(name));
   assert.equal(shared.length, SPECIFIED.size);
-  for (const [name, table] of shared) expectTable('docs/spec/client-protocol.md', name, table);
+  for (const [name, table] of shared)
+    expectTable('docs/internals/spec/client-protocol.md', name, table);
 });
 
-test('docs/configuration.md has the tables of the registry of keys', () => {
-  const tables = keyTables(readFileSync(`${ROOT}docs/configuration.md`, 'utf8'));
+test('docs/reference/configuration.md has the tables of the registry of keys', () => {
+  const tables = keyTables(readFileSync(`${ROOT}docs/reference/configuration.md`, 'utf8'));
   for (const [name, table] of tables) {
-    expectTable('docs/configuration.md', name, table);
+    const page = name === 'accepted' ? 'internals/ignored-keys' : 'reference/configuration';
+    expectTable(`docs/${page}.md`, name, table);
     assert.doesNotMatch(table, /\|  \|$/m, 'A key has no meaning: write it into the last column');
   }
 });
 
-test('docs/image-variables.md has the tables of the replaced images', () => {
-  for (const [name, table] of inputTables()) expectTable('docs/image-variables.md', name, table);
+test('docs/reference/image-variables.md has the tables of the replaced images', () => {
+  for (const [name, table] of inputTables())
+    expectTable('docs/reference/image-variables.md', name, table);
 });
 
-test("docs/migration.md has the table of the doctor's findings", () => {
-  expectTable('docs/migration.md', 'findings', findingTable());
+test("docs/reference/doctor.md has the table of the doctor's findings", () => {
+  expectTable('docs/reference/doctor.md', 'findings', findingTable());
 });
 
-test('docs/compatibility.md lists the replies to operator commands that differ', () => {
+test('docs/reference/compatibility.md lists the replies to operator commands that differ', () => {
   const rows = OPERATOR_DIFFERENCES.map(({ what, why }) => `| ${what} | ${why} |`);
   const table = ['| answer | why |', '| --- | --- |', ...rows].join('\n');
-  expectTable('docs/compatibility.md', 'answers to operators', table);
+  expectTable('docs/reference/compatibility.md', 'answers to operators', table);
 });

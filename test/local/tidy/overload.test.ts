@@ -71,7 +71,7 @@ test('limits.md prints the pressure table', () => {
     },
   );
   const head = ['| request | refused for memory | refused for disk |', '| --- | --- | --- |'];
-  expectTable('docs/limits.md', 'pressure', [...head, ...rows].join('\n'));
+  expectTable('docs/reference/limits.md', 'pressure', [...head, ...rows].join('\n'));
 });
 
 test('limits.md prints the accounts of a full server', () => {
@@ -94,5 +94,5 @@ test('limits.md prints the accounts of a full server', () => {
     row('`operation`: the longest child list, closing a session', 'operationBytes'),
     row('each of `input`, `output`, `replication` and `snapshot`', 'bufferBytes'),
   ];
-  expectTable('docs/limits.md', 'accounts', table.join('\n'));
+  expectTable('docs/reference/limits.md', 'accounts', table.join('\n'));
 });

@@ -1,7 +1,7 @@
 /**
  * The scenarios that broke real implementations (quorum-protocol.md 22). `tidy.test.ts` checks that
- * each has a row in docs/zab.md, an ensemble simulation test whose name starts with its ID, and, if
- * it can be reproduced with Apache members, a test with those.
+ * each has a row in docs/internals/zab.md, an ensemble simulation test whose name starts with its
+ * ID, and, if it can be reproduced with Apache members, a test with those.
  */
 
 import type { NamedTest } from './client-traps.ts';
@@ -117,14 +117,14 @@ export function scenarioFaults(tests: readonly NamedTest[]): string[] {
   });
 }
 
-/** The table rows for docs/zab.md. */
+/** The table rows for docs/internals/zab.md. */
 export function scenarioRows(tests: readonly NamedTest[]): string {
   const links = (index: number, folder: string): string => {
     const found = testsOf(index, folder, tests);
     const named = found.map(
       // Omit the interpolated suffix of a table-driven test's name.
       ({ path, name }) =>
-        `[${name.replace(/^.*?: /, '').replace(/,? ?:? ?\$\{.*/, '')}](../${path})`,
+        `[${name.replace(/^.*?: /, '').replace(/,? ?:? ?\$\{.*/, '')}](../../${path})`,
     );
     return named.join('; ');
   };

@@ -1,7 +1,7 @@
 /**
  * The behaviors of Apache's server that client-protocol.md advises against copying, because they
  * are unsafe or pointless, each with Zabra's behavior and its test. `tidy.test.ts` checks that the
- * tests exist and that docs/compatibility.md has the rows.
+ * tests exist and that docs/internals/compatibility.md has the rows.
  */
 
 export interface Recommendation {
@@ -119,7 +119,7 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
   },
 ];
 
-/** The table rows for docs/compatibility.md. */
+/** The table rows for docs/internals/compatibility.md. */
 export function recommendationRows(): string {
   const rows = RECOMMENDATIONS.map(({ section, theirs, ours }) => {
     return `| ${section} | ${theirs} | ${ours} |`;

@@ -17,7 +17,7 @@ const CITATION = new RegExp(
 
 /** The section numbers in the page's headings. */
 function chaptersOf(page: string): ReadonlySet<string> {
-  const text = readFileSync(`${ROOT}docs/spec/${page}.md`, 'utf8');
+  const text = readFileSync(`${ROOT}docs/internals/spec/${page}.md`, 'utf8');
   return new Set([...text.matchAll(/^#+ ([\d.]*\d)\.? /gm)].map(([, number = '']) => number));
 }
 

@@ -197,6 +197,13 @@ rule('every link within the documents leads to a file and a heading', sources, (
   });
 });
 
+rule('every page that a comment or a message names exists', sources, ({ path, text }) => {
+  // These tests read the manuals of earlier releases.
+  if (path.startsWith('test/integration/releases/')) return [];
+  const pages = text.match(/(?<![\w/.])docs\/[\w/.-]+\.md\b/g) ?? [];
+  return pages.filter((page) => !byPath.has(page)).map((page) => `${path} names ${page}`);
+});
+
 test('every npm script that a document names exists', () => {
   const manifest = JSON.parse(byPath.get('package.json')?.text ?? '{}') as {
     scripts: Record<string, string>;
@@ -214,10 +221,12 @@ test('every npm script that a document names exists', () => {
 });
 
 test('decisions are numbered without gaps and have context, decision and consequences', () => {
-  const records = sources.filter(({ path }) => /^docs\/adr\/\d{4}-[a-z0-9-]+\.md$/.test(path));
+  const records = sources.filter(({ path }) =>
+    /^docs\/internals\/adr\/\d{4}-[a-z0-9-]+\.md$/.test(path),
+  );
   assert.notEqual(records.length, 0, 'There is no record of any decision');
   for (const [index, { path, text }] of records.entries()) {
-    assert.equal(path.slice(9, 13), String(index + 1).padStart(4, '0'), path);
+    assert.equal(path.split('/').at(-1)?.slice(0, 4), String(index + 1).padStart(4, '0'), path);
     const headings = [...text.matchAll(/^## (.+)$/gm)].map(({ 1: heading }) => heading);
     assert.deepEqual(headings, ['Context', 'Decision', 'Consequences'], path);
   }
@@ -232,12 +241,12 @@ test('every trap of the client protocol has a test named after it', () => {
     [...found].toSorted((a, b) => a - b),
     wanted,
   );
-  expectTable('docs/protocol.md', 'traps', trapRows(tests));
+  expectTable('docs/internals/protocol.md', 'traps', trapRows(tests));
 });
 
 test('every scenario of the quorum protocol has a test named after it', () => {
   assert.deepEqual(scenarioFaults(tests), []);
-  expectTable('docs/zab.md', 'scenarios', scenarioRows(tests));
+  expectTable('docs/internals/zab.md', 'scenarios', scenarioRows(tests));
 });
 
 test('every recommendation and every change in 3.10 has a test and a table row', () => {
@@ -248,6 +257,6 @@ test('every recommendation and every change in 3.10 has a test and a table row',
     missing.map(({ test: named }) => named),
     [],
   );
-  expectTable('docs/compatibility.md', 'recommendations', recommendationRows());
-  expectTable('docs/compatibility.md', 'changes in 3.10', changeRows());
+  expectTable('docs/internals/compatibility.md', 'recommendations', recommendationRows());
+  expectTable('docs/internals/compatibility.md', 'changes in 3.10', changeRows());
 });

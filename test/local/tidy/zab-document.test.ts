@@ -1,4 +1,7 @@
-/** Checks that the tests that docs/zab.md cites for other implementations' bugs exist by name. */
+/**
+ * Checks that the tests that docs/internals/zab.md cites for other implementations' bugs exist by
+ * name.
+ */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -14,8 +17,8 @@ const TICKETS = [
   4839, 2623, 3701,
 ];
 
-it('docs/zab.md names tests that exist', () => {
-  const text = readFileSync(join(ROOT, 'docs/zab.md'), 'utf8');
+it('docs/internals/zab.md names tests that exist', () => {
+  const text = readFileSync(join(ROOT, 'docs/internals/zab.md'), 'utf8');
   const rows = text
     .slice(text.indexOf(HEADING))
     .split('\n')

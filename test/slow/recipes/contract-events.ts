@@ -1,4 +1,7 @@
-/** The events of the recipes' contract (docs/client.md). Each is injected into one request. */
+/**
+ * The events of the recipes' contract (docs/internals/client.md). Each is injected into one
+ * request.
+ */
 
 import { deleteRecursive, ensurePath, type ZooKeeperError } from '@zabra/client';
 import type { Request } from '@zabra/client/session';

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# The first command of docs/kubernetes.md: builds the image from a clean checkout, and starts it.
-# Two images made from Debian's packages and this machine's Node stand in for the public ones, so no
-# registry of images is needed. "docker build" and "docker push" take the arguments of podman.
+# The first command of docs/guides/kubernetes.md: builds the image from a clean checkout, and starts
+# it. Two images made from Debian's packages and this machine's Node stand in for the public ones,
+# so no registry of images is needed. "docker build" and "docker push" take the arguments of podman.
 set -uo pipefail
 cd "$(dirname "$0")/../../.." || exit 1
 # shellcheck source=test/system/image/lab.sh

@@ -73,7 +73,7 @@ for release in ac0d74e 3476f35 d7ae172d; do
   done
 done
 
-# The permissions that docs/helm.md lists are sufficient.
+# The permissions that docs/guides/helm.md lists are sufficient.
 kubectl create role writer --verb=get,list,watch,create,update,patch,delete \
   --resource=statefulsets,services,configmaps,secrets,serviceaccounts,poddisruptionbudgets,jobs \
   >/dev/null

@@ -27,7 +27,7 @@ export async function documentHead(
   const date = new Date().toISOString().replace('T', ' ').slice(0, 16);
   return `# The tutorial, run on Kubernetes
 
-What each step of the [tutorial](../docs/kubernetes-tutorial.md) showed in this run.
+What each step of the [tutorial](../docs/guides/kubernetes-tutorial.md) showed in this run.
 \`ZABRA_REWRITE=1 npm run test:kubernetes\` runs it again, prints all commands and outputs, and
 writes this page.
 

@@ -1,11 +1,11 @@
 /**
- * Page: the commands in docs/kubernetes-tutorial.md. The run must execute all of them and no
+ * Page: the commands in docs/guides/kubernetes-tutorial.md. The run must execute all of them and no
  * others, so that the page and the test cannot diverge.
  */
 
 import { ManualPage } from '../manual/manual-page.ts';
 
-const PAGE = 'docs/kubernetes-tutorial.md';
+const PAGE = 'docs/guides/kubernetes-tutorial.md';
 
 export class Page {
   readonly #commands: ReadonlySet<string>;

@@ -1,6 +1,6 @@
 /**
  * Tests the production manifests: starting all pods at once, an update under load, and scaling to
- * five and back to three as described in docs/kubernetes.md.
+ * five and back to three as described in docs/guides/kubernetes.md.
  */
 
 import { readFileSync } from 'node:fs';
@@ -162,4 +162,4 @@ async function cleanUp(fixture: Fixture, pods: Pods): Promise<void> {
 }
 
 const TEXT = `\`deploy/kubernetes/production\` as kustomize renders it, with the commands of
-[kubernetes.md](kubernetes.md).`;
+[kubernetes.md](../docs/guides/kubernetes.md).`;

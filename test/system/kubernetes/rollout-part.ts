@@ -78,7 +78,7 @@ async function recoverFromOneVolume(release: Release): Promise<void> {
     const image = (await release.kubectl(step, query)).output.trim();
     await release.upgrade(step, 'replicaCount=0');
     await release.pods.until('no pods', SECONDS_MAX, () => release.pods.now.size === 0);
-    const manual = readFileSync(join(ROOT, 'docs/kubernetes.md'), 'utf8');
+    const manual = readFileSync(join(ROOT, 'docs/guides/kubernetes.md'), 'utf8');
     const [, pod = '', command = ''] =
       /from one volume\n.*?```yaml\n(.*?)```.*?`kubectl (exec .*?)`/s.exec(manual) ?? [];
     const file = join(fixture.lab, 'recover.yaml');

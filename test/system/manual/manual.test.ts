@@ -16,19 +16,19 @@ const IS_READY = 'until curl -sf http://127.0.0.1:8080/ready >/dev/null; do slee
 /** Run elsewhere: by .ci/run, and by member-cases, merge and growth in test/integration/process. */
 const ELSEWHERE = [
   'npm ci && npm test',
-  new ManualPage('docs/membership.md').block('zabra member add'),
+  new ManualPage('docs/guides/membership.md').block('zabra member add'),
   'bin/zabra recover --merge /mnt/zk2/data --merge /mnt/zk3/data zoo.cfg',
   'bin/zabra recover --merge zoo.cfg',
   'bin/zabra recover --kept /tmp/kept zoo.cfg',
 ];
 
 const readme = new ManualPage('README.md');
-const installing = new ManualPage('docs/installing.md');
-const operating = new ManualPage('docs/operating.md');
-const upgrading = new ManualPage('docs/upgrading.md');
-const membership = new ManualPage('docs/membership.md');
-const recovery = new ManualPage('docs/recovery.md');
-const security = new ManualPage('docs/security.md');
+const installing = new ManualPage('docs/guides/installing.md');
+const operating = new ManualPage('docs/reference/server.md');
+const upgrading = new ManualPage('docs/guides/upgrading.md');
+const membership = new ManualPage('docs/guides/membership.md');
+const recovery = new ManualPage('docs/guides/recovery.md');
+const security = new ManualPage('docs/guides/security.md');
 
 describe('the commands of the manual', { concurrency: 1, timeout: 850_000 }, () => {
   let machines: Machines;
@@ -98,7 +98,7 @@ describe('the commands of the manual', { concurrency: 1, timeout: 850_000 }, () 
   });
 
   it('create, inspect and restore a backup', async () => {
-    const backups = new ManualPage('docs/backups.md');
+    const backups = new ManualPage('docs/guides/backups.md');
     await first.run(PROGRAMS + backups.block('zabra k8s backup'));
     const backup = `/backup/${(await first.run('ls /backup')).trim()}`;
     assert.equal(await first.run(`${PROGRAMS}zabra tree get ${backup}:/hello`), 'world');

@@ -29,7 +29,7 @@ if (others.length > 0) {
   fail(
     `Cannot restore while these claims exist: ${others.join(', ')}. They may have newer data. ` +
       'Recover from one, or delete them. Then delete the jobs of the restore and apply the ' +
-      'chart again; see docs/gitops.md',
+      'chart again; see docs/guides/gitops.md',
   );
 }
 if (claim !== undefined && !names.includes(own)) await request('POST', claim);

@@ -4,7 +4,7 @@
 {{- define "zookeeper.refuseUnknown" -}}
 {{- range $key, $value := .values | default dict -}}
 {{- if and $value (not (has $key (splitList " " $.known))) -}}
-{{- fail (printf "%s.%s is not implemented by this chart, and may be meant to protect your data. Remove it; see docs/kubernetes-migration.md" $.path $key) -}}
+{{- fail (printf "%s.%s is not implemented by this chart, and may be meant to protect your data. Remove it; see docs/guides/kubernetes-migration.md" $.path $key) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -38,7 +38,7 @@
   "minServerId" (ne (int ($values.minServerId | default 1)) 1)
   "service.headless.servicenameOverride" ($values.service.headless).servicenameOverride
   "service.disableBaseClientPort" (and $values.service.disableBaseClientPort (not $values.tls.client.enabled)) -}}
-{{- if $value }}{{ fail (printf "%s is not implemented by this chart; see docs/kubernetes-migration.md" $key) }}{{ end -}}
+{{- if $value }}{{ fail (printf "%s is not implemented by this chart; see docs/guides/kubernetes-migration.md" $key) }}{{ end -}}
 {{- end -}}
 {{- if regexMatch "^bitnami(legacy)?/zookeeper$" $values.image.repository -}}
 {{- fail "image.repository names Bitnami's image, which this chart cannot run. Name Zabra's, and do not use --reuse-values for this upgrade" -}}
@@ -182,7 +182,7 @@ ZOO_DATA_DIR cannot: their image overwrites it. */ -}}
 {{- $alias := get (.metadata.annotations | default dict) "zabra/chart" | default (regexReplaceAll `-[0-9]+\.[0-9]+\..*$` (get $labels "helm.sh/chart") "") -}}
 {{- $expected := ternary $own (omit $own "app.kubernetes.io/name") (and $isSubchart (ne $alias $.Chart.Name)) -}}
 {{- if eq (toJson (mustMerge (dict) $expected $labels)) (toJson $labels) -}}
-{{- fail (printf "This upgrade would replace the StatefulSet %s by an empty one, %s. Set fullnameOverride=%s. A name of more than 50 characters cannot be kept: move the data by a backup; see docs/kubernetes-migration.md" .metadata.name (include "zookeeper.fullname" $) .metadata.name) -}}
+{{- fail (printf "This upgrade would replace the StatefulSet %s by an empty one, %s. Set fullnameOverride=%s. A name of more than 50 characters cannot be kept: move the data by a backup; see docs/guides/kubernetes-migration.md" .metadata.name (include "zookeeper.fullname" $) .metadata.name) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

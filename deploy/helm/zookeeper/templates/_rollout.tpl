@@ -27,7 +27,7 @@
 {{- end -}}
 {{- end -}}
 {{- if and (has $last $ready) (lt (len $ready) $size) (eq (len $ready) (div $size 2 | add1 | int)) -}}
-{{- fail (printf "Only %d of %d pods are ready, and restarting %s would cost the quorum. Wait for the other pods, or repair them. If this upgrade is the repair, add --set updateStrategy.type=OnDelete; see docs/helm.md" (len $ready) $size $last) -}}
+{{- fail (printf "Only %d of %d pods are ready, and restarting %s would cost the quorum. Wait for the other pods, or repair them. If this upgrade is the repair, add --set updateStrategy.type=OnDelete; see docs/guides/helm.md" (len $ready) $size $last) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

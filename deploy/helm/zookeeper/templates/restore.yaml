@@ -8,7 +8,7 @@
 {{- range $key, $path := $directories }}
 {{- $mount := ternary (clean ($.Values.dataLogDir | default "/var/lib/zookeeper")) "/var/lib/zookeeper" (eq $key "dataLogDir") }}
 {{- if not (or (hasPrefix "/var/lib/zookeeper/" (print $path "/")) (hasPrefix (print $mount "/") (print $path "/"))) }}
-{{- fail (printf "The restore job does not mount extra volumes, and %s is %s. Restore by hand; see docs/kubernetes.md" $key $path) }}
+{{- fail (printf "The restore job does not mount extra volumes, and %s is %s. Restore by hand; see docs/guides/kubernetes.md" $key $path) }}
 {{- end }}
 {{- end }}
 {{- $set := include "zookeeper.fullname" $ }}
@@ -16,7 +16,7 @@
 {{- $claim := tpl ($persistence.existingClaim | default "") $ | default (printf "data-%s-%s" $set $first) }}
 {{- range (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace "").items }}
 {{- if and (regexMatch (printf "^data(-log)?-%s-[0-9]+$" $set) .metadata.name) (ne .metadata.name $claim) }}
-{{- fail (printf "Cannot restore while the claim %s exists: it may have newer data. Recover from it, or delete it. A claim left by an earlier scale-down has old data; see docs/helm.md" .metadata.name) }}
+{{- fail (printf "Cannot restore while the claim %s exists: it may have newer data. Recover from it, or delete it. A claim left by an earlier scale-down has old data; see docs/guides/helm.md" .metadata.name) }}
 {{- end }}
 {{- end }}
 {{- $claimNotes := merge (include "zookeeper.keep" $ | fromYaml) ($persistence.annotations | default dict) }}

@@ -41,11 +41,11 @@ data:
 {{- $live := (include "zookeeper.liveServers" $ | fromYaml).spec | default dict }}
 {{- $isInUse := and (eq $kind "quorum") $before (gt (int $live.replicas) 1) (contains (quote $login.secret) (toJson $live)) }}
 {{- if and $isInUse $kept (ne $own (get $kept $login.user)) }}
-{{- fail "The running members would refuse the new login of auth.quorum. First add it to serverUsers as a second user, then make that learnerUser; see docs/helm.md" }}
+{{- fail "The running members would refuse the new login of auth.quorum. First add it to serverUsers as a second user, then make that learnerUser; see docs/guides/helm.md" }}
 {{- end }}
 {{- $used := get $data $login.passwordKey | b64dec }}
 {{- if and $isInUse (has $used $stored) (not (has $used $passwords)) }}
-{{- fail "The running members still use a login that this upgrade removes from auth.quorum. Change learnerUser first, and remove the old user in the next upgrade; see docs/helm.md" }}
+{{- fail "The running members still use a login that this upgrade removes from auth.quorum. Change learnerUser first, and remove the old user in the next upgrade; see docs/guides/helm.md" }}
 {{- end }}
 {{- /* It outlives its revision: old pods need it to restart, and clients know its passwords. */}}
 ---

@@ -1,4 +1,4 @@
-# An ensemble of three for production. See docs/kubernetes.md.
+# An ensemble of three for production. See docs/guides/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,6 +1,6 @@
 /**
- * Defines the option types for connecting and for each operation. docs/client.md explains the
- * defaults and limits.
+ * Defines the option types for connecting and for each operation. docs/reference/client.md explains
+ * the defaults and limits.
  */
 
 import type { Acl } from '@zabra/protocol';

@@ -1,4 +1,4 @@
-/** Checks that the table of error codes in docs/client.md matches the client. */
+/** Checks that the table of error codes in docs/reference/client.md matches the client. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -6,8 +6,11 @@ import { test } from 'node:test';
 import { ERROR_TABLE } from '@zabra/protocol';
 import { ConnectionLossError, isZooKeeperError, makeError, ZooKeeperError } from './errors.ts';
 
-test('docs/client.md lists every code with its number, outcome and meaning', () => {
-  const text = readFileSync(new URL('../../../../docs/client.md', import.meta.url), 'utf8');
+test('docs/reference/client.md lists every code with its number, outcome and meaning', () => {
+  const text = readFileSync(
+    new URL('../../../../docs/reference/client.md', import.meta.url),
+    'utf8',
+  );
   const table = /<!-- table: errors -->\n([\s\S]*?)<!-- end of table -->/.exec(text)?.[1] ?? '';
   const rows = table.trimEnd().split('\n').slice(2);
   const wanted = ERROR_TABLE.filter(({ name }) => name !== 'OK').map(

@@ -2,7 +2,7 @@
  * Lists the request record and the reply record of each `OpCode`. The table also names the Apache
  * ZooKeeper release that introduced each operation (client-protocol.md 4, upstream
  * `ZooDefs.OpCode`). The server package lists the permissions and errors of each operation.
- * docs/protocol.md is generated from both lists.
+ * docs/internals/protocol.md is generated from both lists.
  */
 
 import { OpCode, type OpName } from './opcode.ts';

@@ -3,7 +3,7 @@
  * ZooKeeper's names and jute's types (client-protocol.md 1 and 3, upstream `zookeeper.jute`). The
  * readers and writers in this module use their own field names. A unit test checks the readers and
  * writers against this table. The interop tests check the table against Apache's classes.
- * docs/protocol.md is generated from the table.
+ * docs/internals/protocol.md is generated from the table.
  *
  * The types are encoded as follows:
  * - A boolean or a byte takes 1 byte, an int takes 4 bytes, and a long takes 8 bytes.

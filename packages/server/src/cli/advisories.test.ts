@@ -1,6 +1,6 @@
 /**
  * Tests that Zabra is not affected by Apache ZooKeeper's security advisories about files and
- * commands (docs/security.md), or by their variants.
+ * commands (SECURITY.md), or by their variants.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,7 @@
 /**
- * Generates the tables of docs/configuration.md from the key registry. The meaning and unit of a
- * key exist only in that document: they are empty for a new key, and its author must fill them in.
+ * Generates the tables of docs/reference/configuration.md from the key registry. The meaning and
+ * unit of a key exist only in that document: they are empty for a new key, and its author must fill
+ * them in.
  */
 
 import { ACCEPTED_KEYS, type AcceptedKey } from './accepted-keys.ts';

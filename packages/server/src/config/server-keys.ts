@@ -1,8 +1,8 @@
 /**
  * Lists the configuration keys that this server uses, with their defaults and parsing rules
  * (storage-and-config.md 14). Keys that only Zabra has start with `zabra.`, and are never part of
- * the dynamic configuration. `docs/configuration.md` gives the meaning and unit of each key.
- * `server.N`, `group.N` and `weight.N` are parsed in `zab/ensemble-text`.
+ * the dynamic configuration. `docs/reference/configuration.md` gives the meaning and unit of each
+ * key. `server.N`, `group.N` and `weight.N` are parsed in `zab/ensemble-text`.
  */
 
 import { JUTE_MAXBUFFER_DEFAULT } from '@zabra/protocol';

@@ -1,5 +1,5 @@
 /**
- * Apache ZooKeeper's security advisories about permissions and quotas (docs/security.md): each test
+ * Apache ZooKeeper's security advisories about permissions and quotas (SECURITY.md): each test
  * shows that the replicated state has neither the fault nor its variants.
  */
 

@@ -1,4 +1,7 @@
-/** Checks that the tests named in docs/protocol.md exist, and that each opcode has an operation. */
+/**
+ * Checks that the tests named in docs/internals/protocol.md exist, and that each opcode has an
+ * operation.
+ */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Generates the tables of docs/protocol.md from the protocol's tables, the operations' metadata,
- * and the names of the tests that cover each operation.
+ * Generates the tables of docs/internals/protocol.md from the protocol's tables, the operations'
+ * metadata, and the names of the tests that cover each operation.
  */
 
 import {
@@ -178,7 +178,7 @@ function operations(): string {
       unique(facts.map(permission)),
       unique(facts.flatMap((one) => one.errors.map(errorName))),
       since,
-      `[${test}](../packages/server/src/${file})`,
+      `[${test}](../../packages/server/src/${file})`,
     ];
   });
   return table([...head, 'since', 'test'], rows);

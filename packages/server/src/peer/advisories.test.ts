@@ -1,5 +1,5 @@
 /**
- * Apache ZooKeeper's security advisories about requests on the client port (docs/security.md): each
+ * Apache ZooKeeper's security advisories about requests on the client port (SECURITY.md): each
  * test shows that this server has neither the fault nor its variants.
  */
 

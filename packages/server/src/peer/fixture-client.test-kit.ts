@@ -1,7 +1,7 @@
 /**
  * FixtureClient: a scripted client of a `ServerFixture` or `MemberFixture`. It sends what the test
  * specifies, records received frames, and can stop reading. Every error code that it receives must
- * be one that docs/protocol.md lists for the request.
+ * be one that docs/internals/protocol.md lists for the request.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
  * Writes and parses the entries of a `zabra tree export` file, which use a small subset of YAML
- * (docs/tools.md describes the format). This file uses no YAML library, because such libraries may
- * change whitespace in the data, and take minutes to parse a large export.
+ * (docs/guides/tools.md describes the format). This file uses no YAML library, because such
+ * libraries may change whitespace in the data, and take minutes to parse a large export.
  */
 
 import { isUtf8 } from 'node:buffer';

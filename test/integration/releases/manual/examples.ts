@@ -21,13 +21,16 @@ export interface Example {
   readonly input: string;
 }
 
-/** The manual excludes `docs/spec`, which describes Apache ZooKeeper, and the design records. */
+/** Releases before 0.4.0 have all pages in the first of these folders. */
+const FOLDERS = ['docs', 'docs/guides', 'docs/reference', 'docs/internals'];
+
+/** The manual excludes the specification of Apache ZooKeeper, and the design records. */
 export function pagesOf(root: string): readonly string[] {
-  const docs = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'));
+  const docs = FOLDERS.filter((folder) => existsSync(join(root, folder)))
+    .flatMap((folder) => readdirSync(join(root, folder)).map((name) => `${folder}/${name}`))
+    .filter((page) => page.endsWith('.md'));
   const readmes = readdirSync(join(root, 'packages')).map((name) => `packages/${name}/README.md`);
-  return ['README.md', ...docs.map((name) => `docs/${name}`), ...readmes].filter((page) =>
-    existsSync(join(root, page)),
-  );
+  return ['README.md', ...docs, ...readmes].filter((page) => existsSync(join(root, page)));
 }
 
 /** Everything in the blocks that call the project's commands or its client, in the page's order. */

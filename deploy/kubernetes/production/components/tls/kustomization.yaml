@@ -1,5 +1,6 @@
 # Enables TLS for clients and between servers with a Secret from cert-manager, and closes the
-# plaintext port. For a running ensemble, follow the three steps in docs/operating.md instead.
+# plaintext port. For a running ensemble, follow the three steps in docs/guides/upgrading.md
+# instead.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,4 +1,6 @@
-/** Generates the table in docs/migration.md that lists everything `zabra doctor` can report. */
+/**
+ * Generates the table in docs/reference/doctor.md that lists everything `zabra doctor` can report.
+ */
 
 import { FINDING_KINDS } from './findings.ts';
 

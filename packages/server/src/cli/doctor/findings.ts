@@ -1,7 +1,7 @@
 /**
- * Defines every finding that `zabra doctor` can report. The command's output, docs/migration.md and
- * the tests are derived from this table. Scripts rely on the codes of the findings, so a code never
- * changes its meaning.
+ * Defines every finding that `zabra doctor` can report. The command's output,
+ * docs/reference/doctor.md and the tests are derived from this table. Scripts rely on the codes of
+ * the findings, so a code never changes its meaning.
  *
  * Each finding is a blocker, a warning or a note:
  * - A blocker means that the server would not start, would lose data, has damaged data, or would

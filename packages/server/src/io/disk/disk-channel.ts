@@ -4,10 +4,10 @@
  * longer be trusted. An operation marked `mayFail` can fail without affecting later ones.
  *
  * Durable writes use O_DSYNC, because a separate fdatasync call could not start until the next
- * iteration of the event loop, which takes milliseconds under load (`docs/performance.md`). Durable
- * writes fall back to fdatasync if the file has earlier unsynced writes, and on macOS, where
- * O_DSYNC is not durable. Durable writes to a preallocated file also bypass the page cache
- * (`direct-file.ts`).
+ * iteration of the event loop, which takes milliseconds under load
+ * (`docs/internals/benchmarks.md`). Durable writes fall back to fdatasync if the file has earlier
+ * unsynced writes, and on macOS, where O_DSYNC is not durable. Durable writes to a preallocated
+ * file also bypass the page cache (`direct-file.ts`).
  */
 
 import fs from 'node:fs';

@@ -262,7 +262,7 @@ describe('the audit log', () => {
     assert.deepEqual([required(own), required(attached)], [['own'], ['a']]);
     assert.deepEqual(required(own, {}), []);
     const manual = fs.readFileSync(
-      new URL('../../../../../docs/logging.md', import.meta.url),
+      new URL('../../../../../docs/guides/logging.md', import.meta.url),
       'utf8',
     );
     const [, example = ''] = /```xml\n([^`]*)/.exec(manual) ?? [];

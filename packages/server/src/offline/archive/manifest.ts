@@ -1,7 +1,7 @@
 /**
  * Defines the manifest, which lists the files of a backup archive (ADR 36; the format is in
- * docs/formats.md). The manifest is the only file of an archive that is ever replaced. Data that
- * the manifest does not list is ignored.
+ * docs/internals/formats.md). The manifest is the only file of an archive that is ever replaced.
+ * Data that the manifest does not list is ignored.
  */
 
 import { createHash } from 'node:crypto';

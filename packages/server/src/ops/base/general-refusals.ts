@@ -1,8 +1,9 @@
 /**
  * Lists the errors that do not belong to a particular operation, such as those for a malformed
- * request, an expired session or an overloaded server (client-protocol.md 5). docs/protocol.md is
- * generated from this table, and tests check every reply against it. The table also defines a type,
- * so that a request handler that returns an undocumented error fails to compile.
+ * request, an expired session or an overloaded server (client-protocol.md 5).
+ * docs/internals/protocol.md is generated from this table, and tests check every reply against it.
+ * The table also defines a type, so that a request handler that returns an undocumented error fails
+ * to compile.
  */
 
 import type { ErrorCode, ErrorName } from '@zabra/protocol';
@@ -16,7 +17,7 @@ export type Refused = 'any' | 'foreign' | 'write' | 'write or sync' | 'create' |
 
 export interface GeneralRefusal {
   readonly of: Refused;
-  /** The description in docs/protocol.md of when the server itself returns the code. */
+  /** The description in docs/internals/protocol.md of when the server itself returns the code. */
   readonly when: string;
 }
 

@@ -1,6 +1,7 @@
 /**
  * Defines the metadata that every operation declares: its opcode, the permissions that it requires,
- * and its error codes. Tests verify this metadata, and docs/protocol.md is generated from it.
+ * and its error codes. Tests verify this metadata, and docs/internals/protocol.md is generated from
+ * it.
  */
 
 import type { CONFIG_PATH, ErrorCode } from '@zabra/protocol';

@@ -15,7 +15,7 @@ const DEFERENCE_MS = 1000;
 const REMINDER_MS = 30_000;
 const REMEDY =
   'Start the members that are down. If no majority of members has intact data, stop all ' +
-  'members and run "zabra recover --merge" (docs/recovery.md)';
+  'members and run "zabra recover --merge" (docs/guides/recovery.md)';
 
 export class Candidacy {
   readonly #parts: MemberContext;

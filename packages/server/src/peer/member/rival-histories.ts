@@ -10,7 +10,7 @@ import type { MemberContext } from './member-context.ts';
 
 const FIRST_REMINDER_MS = 5000;
 const REMINDER_MS = 30_000;
-const REMEDY = 'See "Lost volumes" in docs/recovery.md';
+const REMEDY = 'See "Lost volumes" in docs/guides/recovery.md';
 
 interface Electing {
   readonly sid: number;

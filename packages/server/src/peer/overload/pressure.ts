@@ -1,6 +1,6 @@
 /**
  * The pressure table (ADR 49). Each resource has a level, and each class of requests is refused
- * from a certain level of a resource on. docs/limits.md prints this table.
+ * from a certain level of a resource on. docs/reference/limits.md prints this table.
  */
 
 import { Demand } from '../../ops/demand.ts';

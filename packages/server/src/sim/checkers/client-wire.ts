@@ -1,5 +1,6 @@
 /**
- * Checks two guarantees (docs/guarantees.md) on the bytes that servers exchange with clients:
+ * Checks two guarantees (docs/reference/guarantees.md) on the bytes that servers exchange with
+ * clients:
  * - No member confirms an expired session, and a member that runs has closed its connection by the
  *   time that the expiry is committed.
  * - A member that is stopped on purpose answers every request that it has read.

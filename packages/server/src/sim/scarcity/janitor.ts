@@ -1,6 +1,6 @@
 /**
- * Janitor: the operator of a scarcity run. On a full server, it does what docs/limits.md promises
- * to work, and repeats a request that fails in a way that the manual calls temporary.
+ * Janitor: the operator of a scarcity run. On a full server, it does what docs/reference/limits.md
+ * promises to work, and repeats a request that fails in a way that the manual calls temporary.
  */
 
 import { CreateMode, ErrorCode, errorName, OpCode, readStringVector } from '@zabra/protocol';

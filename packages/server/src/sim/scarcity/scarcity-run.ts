@@ -1,7 +1,7 @@
 /**
- * Runs the scarcity simulation for one seed, and checks the four guarantees of docs/limits.md.
- * Clients flood, stall and hoard beside well-behaved ones. Then an operator restarts a member and
- * deletes the data. The checkers of the general simulation also run.
+ * Runs the scarcity simulation for one seed, and checks the four guarantees of
+ * docs/reference/limits.md. Clients flood, stall and hoard beside well-behaved ones. Then an
+ * operator restarts a member and deletes the data. The checkers of the general simulation also run.
  */
 
 import { Prng } from '@zabra/protocol';

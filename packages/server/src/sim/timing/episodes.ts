@@ -1,7 +1,7 @@
 /**
  * Defines the episodes of a timing run. Each injects one fault into a healthy ensemble, and checks
- * what docs/guarantees.md promises for that fault. The checkers of expired sessions and of `sync`
- * observe every episode.
+ * what docs/reference/guarantees.md promises for that fault. The checkers of expired sessions and
+ * of `sync` observe every episode.
  */
 
 import { CreateRequest } from '@zabra/client/session';

@@ -1,6 +1,6 @@
 /**
- * Defines the deliberate bugs that break the guarantees about time (docs/guarantees.md), at least
- * one for each. The timing simulation must detect them; see `../mutations.test-kit.ts`.
+ * Defines the deliberate bugs that break the guarantees about time (docs/reference/guarantees.md),
+ * at least one for each. The timing simulation must detect them; see `../mutations.test-kit.ts`.
  */
 
 import { type Mutation, SEEDS_QUICK } from '../mutations.test-kit.ts';

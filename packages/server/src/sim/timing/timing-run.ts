@@ -1,6 +1,7 @@
 /**
  * Runs the timing simulation for one seed: a few episodes of faults, each of which is held against
- * the guarantees about time (docs/guarantees.md). The checkers of the general simulation also run.
+ * the guarantees about time (docs/reference/guarantees.md). The checkers of the general simulation
+ * also run.
  */
 
 import { Prng } from '@zabra/protocol';

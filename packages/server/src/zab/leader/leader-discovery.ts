@@ -20,7 +20,7 @@ export const EPOCH_JUMP_MAX = 1 << 16;
 const MOST_VOLUMES_LOST =
   'most of the members that wrote this history restarted with empty volumes, so committed ' +
   'data could be lost. Restore their volumes. If that is impossible, stop all members ' +
-  'and run "zabra recover" on the member with the highest zxid (docs/recovery.md)';
+  'and run "zabra recover" on the member with the highest zxid (docs/guides/recovery.md)';
 
 export type DiscoveryStage = 'promises' | 'epoch-acks' | 'syncing-log' | 'storing-current' | 'done';
 

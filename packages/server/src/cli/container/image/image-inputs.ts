@@ -1,7 +1,7 @@
 /**
  * Lists every path and environment variable that the replaced images honor: Docker's official
  * image, Bitnami's and Confluent's. This includes the variables that their start scripts and their
- * JVM read. docs/image-variables.md is generated from this file.
+ * JVM read. docs/reference/image-variables.md is generated from this file.
  *
  * The columns of the table of variables are:
  * - The name. A trailing `*` stands for any suffix.

@@ -28,7 +28,7 @@ export function configOf(
   return imageConfig({ ...REQUIRED[name], ...variables }, container);
 }
 
-/** The tables of docs/image-variables.md, by name. */
+/** The tables of docs/reference/image-variables.md, by name. */
 export function inputTables(): ReadonlyMap<string, string> {
   const images = Object.values(IMAGES);
   const paths = images.map(({ name, confDir, confFile, keys, volumes }) => [

@@ -68,7 +68,7 @@ async function attempt(cluster: Cluster, options: ScaleOptions): Promise<string>
   const view = await cluster.open().catch((cause: Error) => {
     const remedy =
       'If outdated pods cannot start, remove them with kubectl delete pod. ' +
-      'For other causes, see "Troubleshooting" in docs/kubernetes.md';
+      'For other causes, see "Troubleshooting" in docs/guides/kubernetes.md';
     throw new Error(`${cause.message}. ${remedy}`, { cause });
   });
   try {
