@@ -17,37 +17,49 @@ const read = (file: string): string => readFileSync(`${ROOT}${file}`, 'utf8');
 
 const PAGES = [
   'README.md',
-  ...readdirSync(`${ROOT}docs`)
-    .filter((name) => name.endsWith('.md'))
-    .map((name) => `docs/${name}`),
+  ...['docs', 'docs/guides', 'docs/reference', 'docs/internals'].flatMap((folder) =>
+    readdirSync(ROOT + folder)
+      .filter((name) => name.endsWith('.md'))
+      .map((name) => `${folder}/${name}`),
+  ),
 ];
 /** Tests that read their commands from the listed pages. */
 const RUN_AS_THEY_STAND: readonly (readonly [test: string, ...pages: string[]])[] = [
   [
     'test/system/manual/manual.test.ts',
     'README.md',
-    'docs/installing.md',
-    'docs/operating.md',
-    'docs/upgrading.md',
-    'docs/membership.md',
-    'docs/recovery.md',
-    'docs/security.md',
+    'docs/guides/installing.md',
+    'docs/reference/server.md',
+    'docs/guides/upgrading.md',
+    'docs/guides/membership.md',
+    'docs/guides/recovery.md',
+    'docs/guides/security.md',
   ],
-  ['test/integration/interop/migration.test.ts', 'docs/migration.md'],
-  ['test/integration/process/tools-page.test.ts', 'docs/tools.md', 'docs/backups.md'],
-  ['test/integration/console/manual.test.ts', 'docs/console.md'],
-  ['test/system/kubernetes/page.ts', 'docs/kubernetes-tutorial.md'],
+  ['test/integration/interop/migration.test.ts', 'docs/guides/migration.md'],
+  ['test/integration/process/tools-page.test.ts', 'docs/guides/tools.md', 'docs/guides/backups.md'],
+  [
+    'test/integration/process/guide-pages.test.ts',
+    'docs/guides/tls.md',
+    'docs/guides/production.md',
+    'docs/guides/troubleshooting.md',
+  ],
+  ['test/system/compose/guide.test.ts', 'docs/guides/compose.md'],
+  ['test/integration/console/manual.test.ts', 'docs/guides/console.md'],
+  ['test/system/kubernetes/page.ts', 'docs/guides/kubernetes-tutorial.md'],
 ];
 /** Tests that run the same commands with their own names and files. */
 const RUN_ALIKE: Readonly<Record<string, readonly string[]>> = {
-  'docs/image.md': ['test/system/image/lab.sh', 'test/system/image/release.sh'],
-  'docs/kubernetes-migration.md': [
+  'docs/internals/images.md': ['test/system/image/lab.sh', 'test/system/image/release.sh'],
+  'docs/guides/kubernetes-migration.md': [
     'test/system/kubernetes/bitnami-part.ts',
     'test/system/kubernetes/release.ts',
   ],
-  'docs/gitops.md': ['test/system/kubernetes/gitops-part.ts', 'test/system/kubernetes/release.ts'],
-  'docs/kerberos.md': ['test/integration/interop/client-kerberos.test.ts'],
-  'docs/kubernetes.md': [
+  'docs/guides/gitops.md': [
+    'test/system/kubernetes/gitops-part.ts',
+    'test/system/kubernetes/release.ts',
+  ],
+  'docs/guides/kerberos.md': ['test/integration/interop/client-kerberos.test.ts'],
+  'docs/guides/kubernetes.md': [
     'test/system/kubernetes/production-part.ts',
     'test/system/kubernetes/release.ts',
     'test/system/kubernetes/scaling-part.ts',
@@ -76,7 +88,7 @@ test('the commands of each page are run by a test', () => {
 
 test('the Japanese tutorial has the commands of the English one', () => {
   const [english, japanese] = ['', '.ja'].map((language) => {
-    return new ManualPage(`docs/kubernetes-tutorial${language}.md`).lines;
+    return new ManualPage(`docs/guides/kubernetes-tutorial${language}.md`).lines;
   });
   assert.ok(english !== undefined && english.length > 10);
   assert.deepEqual(japanese, english);
@@ -110,10 +122,13 @@ test('every zabra command and option mentioned in prose exists', async () => {
   );
 });
 
-/** Returns the second number after the given leading cells of a row in docs/performance.md. */
+/**
+ * Returns the second number after the given leading cells of a row in
+ * docs/reference/performance.md.
+ */
 function measured(...cells: string[]): number {
   const start = `| ${cells.join(' | ')} |`;
-  const lines = read('docs/performance.md').split('\n');
+  const lines = read('docs/reference/performance.md').split('\n');
   const row = lines.find((line) => line.startsWith(start)) ?? assert.fail(`No row ${start}`);
   return Number(row.slice(start.length).split('|')[1]);
 }
@@ -134,7 +149,7 @@ function medianPauses(event: string): string[] {
   return ['zabra', 'apache-3.9.5'].map((system) => `${Math.round(measured(event, system))} ms`);
 }
 
-test('the headline figures match docs/performance.md, and the version is current', () => {
+test('the headline figures match docs/reference/performance.md, and the version is current', () => {
   const readme = read('README.md');
   const [introduction = ''] = readme.split('\n## ');
   const throughput = [...readme.matchAll(/^\| (reads|writes) \| (\d+ x \d+) \| (.+) \|$/gm)];

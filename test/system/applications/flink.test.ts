@@ -9,9 +9,11 @@ import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { TestEnsemble } from '../../integration/process/ensemble.ts';
 import { CACHE, ROOT, SHORT_LIVED_JVM } from '../../integration/process/server-process.ts';
 import { waitFor } from '../../integration/process/wait-for.ts';
+import { ManualPage } from '../manual/manual-page.ts';
 import { ApplicationProcess, withProcesses } from './application-process.ts';
 import { DEADLINE_MS, restartMembers, threeMembers } from './member-faults.ts';
 
+const GUIDE = new ManualPage('docs/guides/applications.md');
 const JARS = join(CACHE, 'flink/pyflink/lib/*');
 const JOB_ID = '5a'.repeat(16);
 const JOB_MANAGER = 'org.apache.flink.container.entrypoint.StandaloneApplicationClusterEntryPoint';
@@ -69,12 +71,10 @@ function configurationFor({ directory, connectString }: TestEnsemble): string {
   const hosts = ['jobmanager.rpc.address', 'jobmanager.bind-host', 'taskmanager.host'];
   hosts.push('taskmanager.bind-host', 'rest.address', 'rest.bind-address');
   return [
-    'high-availability.type: zookeeper',
-    `high-availability.storageDir: file://${directory}/high-availability`,
-    `high-availability.zookeeper.quorum: ${connectString}`,
-    'high-availability.zookeeper.client.session-timeout: 20 s',
-    // Without this, Flink restarts its job whenever the member that it is connected to stops.
-    'high-availability.zookeeper.client.tolerate-suspended-connections: true',
+    GUIDE.block('high-availability.type', {
+      '/shared': directory,
+      'zk1:2181,zk2:2181,zk3:2181': connectString,
+    }),
     `execution.checkpointing.dir: file://${directory}/checkpoints`,
     `io.tmp.dirs: ${directory}`,
     `web.tmpdir: ${directory}`,

@@ -11,15 +11,15 @@ import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { TestEnsemble } from '../../integration/process/ensemble.ts';
 import { CACHE, ROOT, SHORT_LIVED_JVM } from '../../integration/process/server-process.ts';
 import { waitFor } from '../../integration/process/wait-for.ts';
+import { ManualPage } from '../manual/manual-page.ts';
 import { ApplicationProcess, withProcesses } from './application-process.ts';
 import { DEADLINE_MS, restartMembers, threeMembers } from './member-faults.ts';
 
 const JARS = join(CACHE, 'kafka/lib/*');
 const JAVA = ['java', ...SHORT_LIVED_JVM, '-Xmx400m'];
-const LOGIN = 'org.apache.zookeeper.server.auth.DigestLoginModule required';
-const JAAS = `Server { ${LOGIN} user_kafka="secret"; };
-Client { ${LOGIN} username="kafka" password="secret"; };`;
-const SASL = 'authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider';
+const GUIDE = new ManualPage('docs/guides/applications.md');
+const JAAS = GUIDE.block('user_kafka');
+const SASL = GUIDE.block('authProvider.1');
 const BROKER_IDS = [1, 2];
 const MESSAGES_PER_TOPIC = 10;
 
@@ -67,8 +67,7 @@ function startBroker(ensemble: TestEnsemble, login: string, id: number, port: nu
     'log.cleaner.enable=false',
     'min.insync.replicas=2',
     'auto.create.topics.enable=false',
-    `zookeeper.connect=${connectString}/kafka`,
-    'zookeeper.set.acl=true',
+    GUIDE.block('zookeeper.connect', { 'zk1:2181,zk2:2181,zk3:2181': connectString }),
   ];
   const file = join(directory, `broker-${id}.properties`);
   writeFileSync(file, settings.join('\n'));

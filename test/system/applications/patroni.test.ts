@@ -7,13 +7,16 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { connect } from '@zabra/client';
+import { parse } from 'yaml';
 import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { TestEnsemble } from '../../integration/process/ensemble.ts';
 import { CACHE } from '../../integration/process/server-process.ts';
 import { waitFor } from '../../integration/process/wait-for.ts';
+import { ManualPage } from '../manual/manual-page.ts';
 import { ApplicationProcess, withProcesses } from './application-process.ts';
 import { DEADLINE_MS, restartMembers, threeMembers } from './member-faults.ts';
 
+const GUIDE = new ManualPage('docs/guides/applications.md');
 const VERSIONS = '/usr/lib/postgresql';
 const BIN = join(VERSIONS, readdirSync(VERSIONS).at(-1) ?? '', 'bin');
 const POLL_MS = 250;
@@ -61,11 +64,12 @@ async function startDatabase(ensemble: TestEnsemble, name: string): Promise<Data
   const [restPort = 0, port = 0] = await freePorts(2);
   const home = join(ensemble.directory, name);
   const at = (one: number) => ({ listen: `127.0.0.1:${one}`, connect_address: `127.0.0.1:${one}` });
+  const hosts = ensemble.connectString.replaceAll(',', '", "');
   const settings = {
     scope: 'shop',
     name,
     restapi: at(restPort),
-    zookeeper: { hosts: ensemble.connectString.split(',') },
+    ...parse(GUIDE.block('hosts:', { 'zk1:2181", "zk2:2181", "zk3:2181': hosts })),
     watchdog: { mode: 'off' },
     bootstrap: { dcs: { ...TIMING, synchronous_mode: true } },
     postgresql: {

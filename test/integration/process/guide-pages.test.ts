@@ -1,0 +1,76 @@
+/**
+ * Runs the guides on TLS, production and troubleshooting, substituting only addresses and paths.
+ */
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { appendFileSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { test } from 'node:test';
+import { promisify } from 'node:util';
+import { connect } from '@zabra/client';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
+import { ManualPage } from '../../system/manual/manual-page.ts';
+import { PATIENT, TestEnsemble } from './ensemble.ts';
+import { ROOT, type ServerProcess } from './server-process.ts';
+import { waitFor } from './wait-for.ts';
+
+const kinds = ['zabra', 'zabra', 'zabra'] as const;
+const ZABRA = `zabra() { "${process.execPath}" "${ROOT}/packages/server/dist/bin/zabra.js" "$@"; }`;
+
+async function run(commands: string, cwd: string): Promise<string> {
+  return (await promisify(execFile)('bash', ['-ec', `${ZABRA}\n${commands}`], { cwd })).stdout;
+}
+
+test('the TLS guide secures an ensemble, and its client connects', async () => {
+  const page = new ManualPage('docs/guides/tls.md');
+  const hostsOf = (sid: number) => [`127.0.0.${sid}`];
+  await TestEnsemble.run({ kinds, hostsOf, extra: PATIENT }, async (ensemble) => {
+    const { directory } = ensemble;
+    const names = { 'IP:127.0.0.1': 'IP:127.0.0.1,IP:127.0.0.2,IP:127.0.0.3' };
+    await run(page.block('openssl req', names), directory);
+    const [port] = await freePorts(1);
+    for (const [index, { configFile }] of ensemble.servers.entries()) {
+      const files = { 'member.pem': `zk${index + 1}.pem`, '/etc/zookeeper': `${directory}/tls` };
+      const lines = [
+        page.block('secureClientPort', { ...files, 2281: `${port}` }),
+        `secureClientPortAddress=127.0.0.${index + 1}`,
+        page.block('sslQuorum=true', files),
+      ];
+      appendFileSync(configFile, `${lines.join('\n')}\n`);
+    }
+    await ensemble.start();
+    const commands = page.block('CLIENT_JVMFLAGS').replaceAll(/zk(\d):2281/g, `127.0.0.$1:${port}`);
+    const said = await run(commands, directory);
+    assert.match(said, /^x509: CN=admin$/m);
+    assert.equal(said.match(/ (?:follower|leader) /g)?.length, 3, said);
+  });
+  assert.deepEqual(page.notTaken, []);
+});
+
+test('with the production keys, a dead member is replaced, and the checks pass', async () => {
+  const production = new ManualPage('docs/guides/production.md');
+  const troubleshooting = new ManualPage('docs/guides/troubleshooting.md');
+  const extra = [...PATIENT, production.block('reconfigEnabled')];
+  await TestEnsemble.run({ kinds, extra }, async (ensemble) => {
+    await ensemble.start();
+    await using client = await connect(`127.0.0.1:${ensemble.servers[0]?.clientPort}`);
+    await client.create('/kept', 'data');
+    const dead = ensemble.servers[2] as ServerProcess;
+    await dead.end('SIGKILL');
+    rmSync(join(dirname(dead.configFile), 'data/version-2'), { recursive: true });
+    dead.start();
+    await dead.waitUntilServing();
+    await using reader = await connect(`127.0.0.1:${dead.clientPort}`);
+    assert.equal(Buffer.from((await reader.getData('/kept')).data ?? []).toString(), 'data');
+    const commands = troubleshooting.block('zabra doctor', {
+      'zk1:2181,zk2:2181,zk3:2181': ensemble.connectString,
+      // The doctor exits with 1 if it has warnings, which depend on the machine.
+      '/etc/zookeeper/zoo.cfg': `${dead.configFile} || [ $? = 1 ]`,
+    });
+    const said = await waitFor('a report', 60_000, () => run(commands, ensemble.directory), 500);
+    assert.equal(said.match(/ (?:follower|leader) +0x/g)?.length, 3, said);
+    assert.match(said, /\b0 blockers/);
+  });
+  assert.deepEqual([...production.notTaken, ...troubleshooting.notTaken], []);
+});
