@@ -92,10 +92,12 @@ const METERS: ReadonlySet<string> = new Set([
   'ops/base/bulk-work',
   'ops/acl/permission',
   'peer/clients/admission',
-  'peer/clients/fair-shares',
-  'peer/clients/reading',
-  'peer/headroom/headroom',
-  'peer/headroom/txn-cost',
+  'peer/clients/scheduler',
+  'peer/overload/evictor',
+  'peer/overload/ledger',
+  'peer/overload/txn-cost',
+  'peer/overload/write-gate',
+  'zab/leader/pacing',
 ]);
 /** Whether the call only counts the request. */
 const isCount = ({ to }: Entry): boolean => to.startsWith('peer/view/') || METERS.has(fileOf(to));

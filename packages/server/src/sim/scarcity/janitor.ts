@@ -46,7 +46,7 @@ export class Janitor {
     return names.map((name) => `${m.HEAP}/${name}`);
   }
 
-  /** Ephemerals may vanish meanwhile, so a multi may fail. */
+  /** Ephemerals may vanish meanwhile, so a multi may fail. This many deletes are not light. */
   deleteAll(): void {
     for (let [round, paths] = [0, this.list()]; paths.length > 0; paths = this.list()) {
       expectThat(round++ < 10, RECOVERS, () => `${paths.length} znodes cannot be deleted`);
@@ -58,6 +58,7 @@ export class Janitor {
         client.ask(m.several(OpCode.multi, parts), () => leftCount--);
       }
       this.#stage.runUntil(() => leftCount === 0 || client.isClosed, PATIENCE_MS);
+      if (client.isClosed) this.#stage.run(RETRY_MS);
     }
   }
 
