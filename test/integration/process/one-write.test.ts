@@ -17,8 +17,8 @@ import { PATIENT, TestEnsemble } from './ensemble.ts';
 import type { ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
-const FILES_MAX = 20;
-const STOPS_MAX = 40;
+const FILES_MAX = 21;
+const STOPS_MAX = 44;
 /** Longer than the time between two PINGs, and than any timer of a turn. */
 const IDLE_MS = 3000;
 const DONE_MS = 10_000;
