@@ -19,11 +19,6 @@ import { ROOT } from '../../integration/process/server-process.ts';
 const DIST = path.join(ROOT, 'packages/server/dist');
 const NODE_MODULES = path.join(ROOT, 'node_modules');
 
-interface Found {
-  readonly seed: number;
-  readonly property: string;
-}
-
 function mutatedCopy(mutation: Mutation): string {
   const root = fs.mkdtempSync(path.join(os.tmpdir(), 'zabra-mutation-'));
   fs.symlinkSync(NODE_MODULES, path.join(root, 'node_modules'));
@@ -43,9 +38,12 @@ function simulationOf({ hasTiming, hasScarcity, hasDamage }: Mutation): [string,
   return ['simulation.js', hasDamage ? 'simulateDamage' : 'simulate'];
 }
 
-/** Runs seeds in a process of its own until one fails; null when none does. */
-function hunt(root: string, mutation: Mutation): Found | null {
-  const { seeds, firstSeed = 1, plan } = mutation;
+/**
+ * Runs seeds in a process of its own until one violates the mutation's property; null if none does.
+ * A bug may violate other properties in earlier seeds.
+ */
+function hunt(root: string, mutation: Mutation): number | null {
+  const { seeds, firstSeed = 1, plan, property } = mutation;
   const plans = pathToFileURL(path.join(root, 'dist/sim/quiet-plan.test-kit.js')).href;
   const [file, name] = simulationOf(mutation);
   const simulation = pathToFileURL(path.join(root, 'dist/sim', file)).href;
@@ -55,14 +53,14 @@ function hunt(root: string, mutation: Mutation): Found | null {
     let found = null;
     for (let seed = ${firstSeed}; seed < ${firstSeed + seeds} && found === null; seed++) {
       const { failure } = simulate(seed, null${plan ? `, plans.${plan}(seed)` : ''});
-      if (failure !== null) found = { seed, property: failure.property };
+      if (failure !== null && ${property}.test(failure.property)) found = seed;
     }
     process.stdout.write(JSON.stringify(found));
   `;
   const output = execFileSync(process.execPath, ['--input-type=module', '-e', script], {
     encoding: 'utf8',
   });
-  return JSON.parse(output) as Found | null;
+  return JSON.parse(output) as number | null;
 }
 
 /** `ZABRA_NIGHT=1` also runs the mutations that take long to detect. */
@@ -76,9 +74,8 @@ describe('simulate, with an injected bug', () => {
       const root = mutatedCopy(mutation);
       try {
         const found = hunt(root, mutation);
-        assert.ok(found !== null, `none of ${mutation.seeds} seeds fails`);
-        t.diagnostic(`seed ${found.seed}`);
-        assert.match(found.property, mutation.property);
+        assert.ok(found !== null, `none of ${mutation.seeds} seeds violates ${mutation.property}`);
+        t.diagnostic(`seed ${found}`);
       } finally {
         fs.rmSync(root, { recursive: true });
       }

@@ -30,7 +30,8 @@ export class LeaderPressure {
   /** The cost at which each follower's reported slack is used up. */
   readonly #costsMax = new WeakMap<LearnerHandler, number>();
   #version = -1;
-  #quorumFullMs = Number.NEGATIVE_INFINITY;
+  /** When a quorum was last full, or this server's disk low. */
+  #shortMs = Number.NEGATIVE_INFINITY;
   /** When to transfer leadership; null unless a follower could accept what this server refuses. */
   #transferAtMs: number | null = null;
   #objection: string | null = null;
@@ -71,15 +72,11 @@ export class LeaderPressure {
       }
       costMax = Math.min(costMax, this.#quorumCostMax(followers));
     }
-    const isQuorumFull = (refusals & Demand.GROWING) !== 0;
-    if (isQuorumFull) this.#quorumFullMs = ledger.nowMs;
     // Disks of equal size differ in free space, depending on each member's snapshots and purges.
-    const areAllShort =
-      disk.retainCount > 0
-        ? ledger.nowMs < this.#quorumFullMs + REPEAT_MS
-        : disk.level > Level.AMPLE;
+    if ((refusals & Demand.GROWING) !== 0 || disk.level > Level.AMPLE) this.#shortMs = ledger.nowMs;
+    const areAllShort = ledger.nowMs < this.#shortMs + REPEAT_MS;
     for (const { headroom } of followers) {
-      if (isQuorumFull || areAllShort) refusals |= headroom.refusals & UPDATES;
+      if (areAllShort) refusals |= headroom.refusals & UPDATES;
       if ((headroom.refusals & OUT_OF_MEMORY) !== 0) refusals |= Demand.GROWING;
     }
     if ((refusals & UPDATES) !== 0) refusals |= Demand.GROWING;

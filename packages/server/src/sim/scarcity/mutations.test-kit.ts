@@ -57,10 +57,11 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     ...SEEDS,
   },
   {
-    rule: 'The writes in flight fit into the queues of healthy members',
-    file: 'peer/clients/admission.js',
-    find: 'return (queueBytes * 3) / 4 / this.#memberCount;',
-    replace: 'return Infinity;',
+    rule: 'A leader whose disk falls behind a burst keeps leading',
+    file: 'zab/leader/leader-broadcast.js',
+    find: `this.#host.limits.queueRoomBytes())
+            return;`,
+    replace: "this.#host.limits.queueRoomBytes()) return this.#owner.leave('mutation');",
     property: /^Overload causes no election/,
     ...SEEDS,
   },
