@@ -68,7 +68,7 @@ export class EtcdSide {
   }
 
   async connect(): Promise<void> {
-    const port = await waitFor('a follower of etcd', 30_000, async () => {
+    const followerPort = await waitFor('a follower of etcd', 30_000, async () => {
       for (const port of this.#clientPorts) {
         const metrics = await fetch(`${urlOf(port)}/metrics`).then((r) => r.text(), String);
         const has = (line: string): boolean => metrics.includes(`\netcd_server_${line}\n`);
@@ -76,7 +76,7 @@ export class EtcdSide {
       }
       return null;
     });
-    this.#session = connect(urlOf(port));
+    this.#session = connect(urlOf(followerPort));
   }
 
   disconnect(): void {

@@ -41,6 +41,7 @@ class Scene {
     this.#drill = drill;
     this.#followers = [1, 2, 3].filter((sid) => sid !== drill.leader());
     const { host, machine } = drill.server(drill.leader());
+    if (machine === null) throw new Error('The leader is not running');
     const counts = this.#counts;
     drill.net.onSent = (from, { length }) => {
       if (from.other.host === host) counts['bytes received'] += length;
@@ -49,13 +50,13 @@ class Scene {
       counts['bytes sent'] += length;
     };
     for (const name of ENTRIES) {
-      const run = (machine?.[name] as (...values: unknown[]) => void).bind(machine);
+      const run = (machine[name] as (...values: unknown[]) => void).bind(machine);
       const timed = (...values: unknown[]): void => {
         const startMs = performance.now();
         run(...values);
         counts['CPU µs'] += (performance.now() - startMs) * 1000;
       };
-      Object.assign(machine as object, { [name]: timed });
+      Object.assign(machine, { [name]: timed });
     }
   }
 

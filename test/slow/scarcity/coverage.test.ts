@@ -17,13 +17,10 @@ it('calls at least 95% of the functions', async (t) => {
     assert.equal(simulateScarcity(seed, null).failure, null, `seed ${seed}`);
   }
   const { result } = await session.post('Profiler.takePreciseCoverage');
-  const functions = result
-    .map(({ url, functions }) => ({
-      file: url.replace(/.*\/server\/dist\/|\.js$/g, ''),
-      functions,
-    }))
-    .filter(({ file }) => OVERLOAD_CORE.test(file))
-    .flatMap(({ file, functions }) => functions.map((one) => ({ file, ...one })));
+  const functions = result.flatMap((script) => {
+    const file = script.url.replace(/.*\/server\/dist\/|\.js$/g, '');
+    return OVERLOAD_CORE.test(file) ? script.functions.map((one) => ({ file, ...one })) : [];
+  });
   const missed = functions.filter(({ ranges }) => ranges[0]?.count === 0);
   const names = missed.map(({ file, functionName }) => `${file} ${functionName}`).join(', ');
   t.diagnostic(`${missed.length} of ${functions.length} were not called: ${names}`);

@@ -73,10 +73,7 @@ async function survey(access: Access, root: string, job: Job) {
       }
       if (paths.push(path) + numChildren > DELETED_COUNT_MAX) {
         const reason = `it has more than ${counted(DELETED_COUNT_MAX, 'znode')}`;
-        throw new Refusal(
-          'limit',
-          `Cannot delete "${root}": ${reason}. Use "zabra tree rm"`,
-        );
+        throw new Refusal('limit', `Cannot delete "${root}": ${reason}. Use "zabra tree rm"`);
       }
       if (ephemeralOwner !== 0n) ephemeralCount++;
       hash.update(`${path}\0${czxid}\0`);

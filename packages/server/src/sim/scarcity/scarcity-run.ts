@@ -97,7 +97,11 @@ class Siege {
     for (const name of vices) {
       const sid = prng.chance(2, 3) ? favouriteSid : prng.pick(sids);
       const den = {
-        ...{ clock, net, prng, sid, refused: this.#refused },
+        clock,
+        net,
+        prng,
+        sid,
+        refused: this.#refused,
         appetiteBytes: memoryBytes * prng.pick([0.2, 0.2, 0.2, 0.3, 0.3, 1.3]),
         largeBytes: messageBytes - REQUEST_BYTES,
         isOver: () => this.#isOver,

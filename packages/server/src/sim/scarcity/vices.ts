@@ -4,8 +4,7 @@
  */
 
 import { CreateMode, ErrorCode, OpCode } from '@zabra/protocol';
-import { TLS_HOST_PREFIX } from '../world/member-config.ts';
-import type { SimWorld } from '../world/sim-net.ts';
+import { type SimWorld, TLS_HOST_PREFIX } from '../world/sim-net.ts';
 import * as m from './messages.ts';
 import { type Message, type OnReply, RawClient } from './raw-client.ts';
 

@@ -33,8 +33,6 @@ const QUORUM_AUTH: QuorumAuthConfig = {
   serverRequiresSasl: true,
 };
 
-/** The server treats connections from these hosts as TLS, although their bytes are plain. */
-export const TLS_HOST_PREFIX = '10.0.3.';
 const HOST_PREFIX = '10.0.0.';
 const FOUR_LETTER_WORDS = new Set(['ruok', 'srvr', 'stat', 'mntr', 'isro', 'conf', 'rqld', 'ydld']);
 

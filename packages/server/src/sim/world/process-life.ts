@@ -19,11 +19,10 @@ import {
   type Output,
   takeOutput,
 } from '../../peer/api/ready.ts';
-import { TLS_HOST_PREFIX } from './member-config.ts';
 import type { Planned } from './sim-clock.ts';
 import type { SimConfigStore } from './sim-config-store.ts';
 import type { SimDisk } from './sim-disk.ts';
-import type { Endpoint, EndpointOwner, SimWorld } from './sim-net.ts';
+import { type Endpoint, type EndpointOwner, type SimWorld, TLS_HOST_PREFIX } from './sim-net.ts';
 
 /** A turn happens at least this often. */
 const TURN_US_MAX = 20_000;

@@ -16,6 +16,9 @@ import { assert, type Prng } from '@zabra/protocol';
 import { Pipe, type PipeItem } from './pipe.ts';
 import type { SimClock } from './sim-clock.ts';
 
+/** The server treats connections from these hosts as TLS, although their bytes are plain. */
+export const TLS_HOST_PREFIX = '10.0.3.';
+
 export interface NetOptions {
   readonly latencyUsMin: number;
   readonly latencyUsMax: number;
