@@ -101,13 +101,13 @@ const NOTHING = {
   room: null,
 };
 
-export function askMembers(
+export async function askMembers(
   places: readonly MemberPlace[],
   tls: ConnectionOptions | null,
   adminPort: number,
   recent: readonly MemberState[] = [],
 ): Promise<MemberState[]> {
-  return Promise.all(
+  const states = await Promise.all(
     places.map((place, index) => {
       const isAlone = places.filter(({ host }) => isSameHost(host, place.host)).length === 1;
       return askMember(place, {
@@ -118,6 +118,22 @@ export function askMembers(
       });
     }),
   );
+  const isEnsemble =
+    states.length > 1 && states.some(({ place, role }) => place.sid !== null || isMember(role));
+  return isEnsemble ? states.map(asMember) : states;
+}
+
+const isMember = (role: string | null): boolean => /^(leader|follower|observer)$/.test(role ?? '');
+
+/** A server that answers at a member's address may be serving something other than the ensemble. */
+function asMember(state: MemberState): MemberState {
+  const { place, version, role } = state;
+  if (role === null || isMember(role)) return state;
+  const reason =
+    role === 'standalone'
+      ? 'it runs standalone, so its clients write to a separate tree. Check its zoo.cfg and myid'
+      : `its mode is ${role}`;
+  return { place, version, role: null, zxid: 0, clientCount: null, ...NOTHING, reason };
 }
 
 export async function askMember(place: MemberPlace, options: AskOptions): Promise<MemberState> {

@@ -232,7 +232,7 @@ export const MUTATIONS: readonly Mutation[] = [
     property:
       /^Each server computes the same digests|^Logs agree within an epoch|^Servers at the same/,
     seeds: SEEDS_QUICK,
-    firstSeed: 133,
+    firstSeed: 191,
     hasDamage: true,
   },
   {
@@ -251,6 +251,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: "claim === null ? null : 'follower';",
     property: /^An intact member never reports damage|^Servers at the same zxid/,
     seeds: SEEDS_QUICK,
+    firstSeed: 11,
     hasDamage: true,
   },
   {
@@ -279,7 +280,8 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'if (!this.#mustHearAllVoters || ',
     replace: 'if (true || ',
     property: /^Each epoch has one leader|^An established leader|quorum/,
-    seeds: SEEDS_NIGHT,
+    seeds: SEEDS_QUICK,
+    firstSeed: 10,
     plan: 'losingPlan',
   },
   {

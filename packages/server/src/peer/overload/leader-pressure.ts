@@ -10,7 +10,7 @@
 import { Demand, OUT_OF_MEMORY } from '../../ops/demand.ts';
 import { GRACE_MS, REPEAT_MS } from '../../ops/base/tuning.ts';
 import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';
-import { hasQuorumOfAll, type QuorumVerifier } from '../../zab/quorum-verifier.ts';
+import { hasQuorumOfAll, isVoterOfAny, type QuorumVerifier } from '../../zab/quorum-verifier.ts';
 import type { Overload } from './overload.ts';
 import { Level } from './pressure.ts';
 
@@ -54,7 +54,8 @@ export class LeaderPressure {
     if (this.#version === own.version) return;
     this.#version = own.version;
     const learners = [...handlers.values()].filter(({ state }) => state === 'broadcast');
-    const followers = learners.filter(({ isObserver }) => !isObserver);
+    const { verifiers } = this.#electorate;
+    const followers = learners.filter((one) => !one.isObserver && isVoterOfAny(verifiers, one.sid));
     this.#decide(followers);
     for (const learner of learners) learner.tellRefusals(own.writes.refusals);
     this.#makeWay(own.disk.level >= Level.FULL ? this.#successorOf(followers) : null);

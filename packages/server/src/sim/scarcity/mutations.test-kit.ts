@@ -14,6 +14,7 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     find: 'return this.refusals !== 0 || this.#orderedCost > this.#costMax;',
     replace: 'return false;',
     property: /^A process stays within|^A server never runs out of disk/,
+    firstSeed: 6,
     ...SEEDS,
   },
   {
@@ -22,6 +23,7 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     find: 'if (ledger.outputBytes > caps.bufferBytes) {',
     replace: 'if (false) {',
     property: MEMORY,
+    firstSeed: 59,
     ...SEEDS,
   },
   {
@@ -30,6 +32,7 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     find: 'overload.connectionsAllowed(remoteHost)',
     replace: 'Infinity',
     property: MEMORY,
+    firstSeed: 4,
     ...SEEDS,
   },
   {
@@ -38,6 +41,7 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     find: 'const bytesOf = (one) => ledger.surplusOf(one);',
     replace: 'const bytesOf = () => 10_000;',
     property: PAYS,
+    firstSeed: 10,
     ...SEEDS,
   },
   {
@@ -46,6 +50,7 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     find: 'if (isDue && ackedZxid < zxid && now < untilMs)',
     replace: 'if (false)',
     property: PAYS,
+    firstSeed: 42,
     ...SEEDS,
   },
   {
@@ -63,6 +68,7 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
             return;`,
     replace: "this.#host.limits.queueRoomBytes()) return this.#owner.leave('mutation');",
     property: /^Overload causes no election/,
+    firstSeed: 12,
     ...SEEDS,
   },
   {
