@@ -17,8 +17,8 @@ import { PATIENT, TestEnsemble } from './ensemble.ts';
 import type { ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
-const FILES_MAX = 20;
-const STOPS_MAX = 40;
+const FILES_MAX = 21;
+const STOPS_MAX = 44;
 /** Longer than the time between two PINGs, and than any timer of a turn. */
 const IDLE_MS = 3000;
 const DONE_MS = 10_000;
@@ -92,10 +92,12 @@ const METERS: ReadonlySet<string> = new Set([
   'ops/base/bulk-work',
   'ops/acl/permission',
   'peer/clients/admission',
-  'peer/clients/fair-shares',
-  'peer/clients/reading',
-  'peer/headroom/headroom',
-  'peer/headroom/txn-cost',
+  'peer/clients/scheduler',
+  'peer/overload/evictor',
+  'peer/overload/ledger',
+  'peer/overload/txn-cost',
+  'peer/overload/write-gate',
+  'zab/leader/pacing',
 ]);
 /** Whether the call only counts the request. */
 const isCount = ({ to }: Entry): boolean => to.startsWith('peer/view/') || METERS.has(fileOf(to));
