@@ -88,7 +88,8 @@ it('L1: every client survives the refusals of a full ensemble', async (context) 
         over.add(name);
         await room;
       };
-      const words = [...args, `127.0.0.1:${follower.clientPort}`, `/${name}`];
+      // With such paths, 200 watches are more than a light client has.
+      const words = [...args, `127.0.0.1:${follower.clientPort}`, `/${name}`.padEnd(1000, '_')];
       try {
         return (await runScript(command, words, env, onAsk, TIMEOUT_MS)).facts.join(' ');
       } catch (error) {

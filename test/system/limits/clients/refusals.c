@@ -17,7 +17,7 @@ static void refused(const char *fact, int code) {
 
 int main(int count, char **args) {
   const char *path = args[2];
-  char other[256];
+  char other[2048];
   struct Stat stat;
   zoo_op_t ops[2];
   zoo_op_result_t results[2];
