@@ -41,6 +41,7 @@ export class SimEnsemble {
   /** Every peer that has run so far. */
   readonly #peers: Peer[] = [];
   readonly #undeclared: readonly number[];
+  readonly #keepsNoClients: boolean;
   readonly #trace: Trace;
 
   constructor(net: SimNet, plan: Plan, prng: Prng, trace: Trace) {
@@ -49,6 +50,7 @@ export class SimEnsemble {
     this.checkers.durability.hasUndeclared = plan.undeclared.length > 0;
     this.checkers.clientWire.undeclared = plan.undeclared;
     this.#undeclared = plan.undeclared;
+    this.#keepsNoClients = plan.settings.keepClientsMs === 0;
     this.#trace = trace;
     this.servers = makeMembers(net, plan, prng, this.#observer(), () => this.#present());
     for (const { sid, disk } of this.servers) {
@@ -124,7 +126,10 @@ export class SimEnsemble {
         const { sid, machine } = server;
         checkers.clientWire.onTurnEnd(sid, this.net.clock.nowUs);
         if (machine === null) return;
-        checkers.onStatus(sid, machine.status());
+        const status = machine.status();
+        checkers.onStatus(sid, status);
+        const isBetween = !status.serving && !status.readOnly && !status.keepsClients;
+        if (isBetween && this.#keepsNoClients) checkers.clientWire.expectNoClients(sid);
         this.listener?.onTurnEnd?.(server);
       },
       onSubmitted: (server, request) => this.listener?.onSubmitted?.(server, request),

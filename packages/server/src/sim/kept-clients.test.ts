@@ -13,7 +13,7 @@ import {
 } from '@zabra/client/session';
 import { ErrorCode, errorName, utf8Decode } from '@zabra/protocol';
 import { createRequest, Drill, setRequest } from './drill.test-kit.ts';
-import { crashingPlan } from './quiet-plan.test-kit.ts';
+import { closingPlan, crashingPlan } from './quiet-plan.test-kit.ts';
 import { simulate } from './simulation.ts';
 import type { Plan } from './world/plan.ts';
 
@@ -230,4 +230,10 @@ describe('a member that finds no leader disconnects its clients', () => {
     drill.run(20);
     assert.deepEqual(answers, [LOST]);
   });
+});
+
+it('with zabra.keepClientsMs=0, no connection outlives its role, in 3 seeds', () => {
+  for (let seed = 1; seed <= 3; seed++) {
+    assert.equal(simulate(seed, null, closingPlan(seed)).failure, null, `seed ${seed}`);
+  }
 });

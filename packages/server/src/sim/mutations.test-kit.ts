@@ -22,7 +22,7 @@ export interface Mutation {
   /** The seeds run with disk damage. */
   readonly hasDamage?: true;
   /** The seeds run with this plan of `quiet-plan.test-kit`. */
-  readonly plan?: 'crashingPlan' | 'losingPlan';
+  readonly plan?: 'crashingPlan' | 'closingPlan' | 'losingPlan';
   /** The seeds are those of the timing simulation. */
   readonly hasTiming?: true;
   /** The seeds are those of the scarcity simulation. */
@@ -271,8 +271,9 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: `if (connection.state === 'closing')
                 continue;
             if (isGraceful)`,
-    property: /./,
-    seeds: SEEDS_NIGHT,
+    property: /^A member that keeps no clients/,
+    seeds: SEEDS_QUICK,
+    plan: 'closingPlan',
   },
   {
     rule: 'A voter with an empty disk waits to hear from all voters before it votes',

@@ -109,3 +109,10 @@ export function losingPlan(): Plan {
     faults: { ...QUIET_PLAN.faults, kill: 3, powerCut: 3, isolate: 4, pause: 2, loseVolume: 4 },
   };
 }
+
+/** Leaders crash while many sessions are closing, and no member keeps its clients. */
+export function closingPlan(seed: number): Plan {
+  const plan = crashingPlan(seed);
+  const workload = { ...plan.workload, operationsPerSecond: 100, sessionEndOneIn: 10 };
+  return { ...plan, workload, settings: { keepClientsMs: 0 } };
+}

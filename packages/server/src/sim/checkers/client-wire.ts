@@ -14,6 +14,7 @@ import { expectThat } from './violation.ts';
 const CONFIRMED = 'No member confirms an expired session';
 const CLOSED = 'A running member closes the connection before its session expires';
 const ANSWERED = 'A planned stop answers every request that the member has read';
+const DROPPED = 'A member that keeps no clients has none while it does not serve';
 
 const LENGTH_BYTES = 4;
 /** The sizes of a ConnectResponse without and with the readOnly byte. */
@@ -116,6 +117,12 @@ export class ClientWire {
   /** The open connections of a server that have a session. */
   linesOf(sid: number): ClientLine[] {
     return this.#openLines().filter((line) => line.sid === sid && line.session !== null);
+  }
+
+  /** Call when a server with `zabra.keepClientsMs=0` is between two roles. */
+  expectNoClients(sid: number): void {
+    const [line] = this.linesOf(sid);
+    expectThat(line === undefined, DROPPED, () => `server ${sid} has session ${line?.session}`);
   }
 
   /** Call after the server has exited, with the connections that it had when it was stopped. */
