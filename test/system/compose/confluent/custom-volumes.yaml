@@ -1,4 +1,4 @@
-# Directories on the host, as root. Confluent's image reads neither of the last two variables.
+# Directories on the host, as root. Confluent's image does not read ZOOKEEPER_DATA_DIR.
 services:
   zookeeper:
     image: confluentinc/cp-zookeeper:7.9.0
@@ -14,7 +14,9 @@ services:
       test: cub zk-ready localhost:2181 30
 
 x-apache:
-  config: dataDir=/var/lib/zookeeper/data dataLogDir=/var/lib/zookeeper/log clientPort=2181
+  config: >-
+    dataDir=/var/lib/zookeeper/data dataLogDir=/var/lib/zookeeper/log clientPort=2181
+    4lw.commands.whitelist=*
 x-clients:
   anonymous: { outcome: writes }
-  word: { word: ruok, outcome: refused }
+  word: { word: ruok, outcome: answered }
