@@ -7,6 +7,8 @@ import { createRequest, Drill } from './drill.test-kit.ts';
 import { HEALTHY_NET, type Plan } from './world/plan.ts';
 
 const HOP_MS = 20;
+/** Allows for syncs and turns, but not for a wait until the next timer. */
+const SLACK_US = 8000;
 
 /** Returns the round trips between members that the second write of a follower's client takes. */
 function roundTrips(plan: Partial<Plan>, leaderSyncMs = 1): number {
@@ -28,7 +30,7 @@ function roundTrips(plan: Partial<Plan>, leaderSyncMs = 1): number {
   client.submit(createRequest('/second', ''));
   drill.waitFor('the second write', () => repliedUs.length === 2);
   // One round trip is the client's own.
-  return Math.round(((repliedUs[1] as number) - sentUs) / (2000 * HOP_MS)) - 1;
+  return Math.ceil(((repliedUs[1] as number) - sentUs - SLACK_US) / (2000 * HOP_MS)) - 1;
 }
 
 test('a write through a follower takes one round trip with three voters', () => {

@@ -202,10 +202,10 @@ export class LeaderBroadcast {
   onSynced(zxid: number): void {
     if (epochOf(zxid) !== this.#epoch) return;
     this.#proposals.onAck(this.#host.sid, zxid);
-    this.#commitReady();
+    this.tick();
   }
 
-  /** Call once per turn, after the ACKs have been counted. See `Pacing` and `EarlyCommit`. */
+  /** Commits and reports what is due (`Pacing`, `EarlyCommit`). Call it in every turn. */
   tick(): void {
     if (this.#proposals.count === 0 || this.#pacing.mustWait()) return;
     this.#commitReady();
