@@ -268,7 +268,8 @@ function goodbye(stage: Stage): FuzzClient {
     client.feed(Uint8Array.from(Buffer.from('ruok')));
     return client;
   }
-  if (variation % 3 === 1 || fixture.kind.place === 'alone') {
+  // The others commit on their own sync, at the end of a turn, so no input can follow the reply.
+  if (variation % 3 === 1 || fixture.kind.place !== 'leader') {
     return saying(stage, '', requestFrame(1, UNKNOWN_OPCODE));
   }
   const client = opened(stage, '');
