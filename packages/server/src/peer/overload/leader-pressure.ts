@@ -75,7 +75,7 @@ export class LeaderPressure {
     }
     // Disks of equal size differ in free space, depending on each member's snapshots and purges.
     if ((refusals & Demand.GROWING) !== 0 || disk.level > Level.AMPLE) this.#shortMs = ledger.nowMs;
-    const areAllShort = ledger.nowMs < this.#shortMs + REPEAT_MS;
+    const areAllShort = ledger.nowMs <= this.#shortMs + (disk.retainCount > 0 ? REPEAT_MS : 0);
     for (const { headroom } of followers) {
       if (areAllShort) refusals |= headroom.refusals & UPDATES;
       if ((headroom.refusals & OUT_OF_MEMORY) !== 0) refusals |= Demand.GROWING;
