@@ -14,7 +14,7 @@ const MONITOR = String.raw`^(?:mntr: zk_|\/monitor: )`;
 
 export const OPERATOR_DIFFERENCES: readonly Difference[] = [
   {
-    lines: new RegExp(`${MONITOR}(?:(?:avg|min|max|cnt|sum)_)?zabra_`),
+    lines: new RegExp(`${MONITOR}(?:\\w+_)?zabra_`),
     what: '`mntr`, `monitor`: `zabra_...`',
     why: 'only Zabra has these metrics',
   },
