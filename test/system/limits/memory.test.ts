@@ -244,7 +244,7 @@ nightTrial("commands in a full server's container do not get the server killed",
   t.checkAlive('deleteall');
 });
 
-trial('greedy reads are refused before a full member is killed', async (t) => {
+trial('greedy reads wait or are refused, and kill no full member', async (t) => {
   await t.withClient((client) => client.create('/big', new Uint8Array(1_000_000)));
   await t.fillUp(new Filling('/data', 500_000), 500_000);
   await t.withClient(async (client) => {
@@ -257,7 +257,7 @@ trial('greedy reads are refused before a full member is killed', async (t) => {
     ]);
     const outcomes = results.map((one) => ('reason' in one ? one.reason.code : 'OK'));
     assert.deepEqual([outcomes.shift(), outcomes.pop()], ['OK', 'OK']);
-    assert.deepEqual(new Set(outcomes), new Set(['OK', 'OPERATIONTIMEOUT']));
+    assert.deepEqual(new Set(outcomes), new Set(['OK']));
   });
   t.checkAlive('greedy readers');
 });
