@@ -28,6 +28,7 @@ export class DiskFile {
   damage: FileDamage | null = null;
   #bytes: Uint8Array = new Uint8Array(CAPACITY_BYTES_MIN);
   #durableSizeBytes = 0;
+  #writtenEnd = 0;
   /** Invariant: the same length as `#bytes`, and zero after `#durableSizeBytes`. */
   #durable: Uint8Array = new Uint8Array(CAPACITY_BYTES_MIN);
   /** Indexes of the sectors in which visible and durable contents may differ, ignoring length. */
@@ -41,6 +42,11 @@ export class DiskFile {
   /** The memory that the file occupies. */
   get heldBytes(): number {
     return this.#bytes.length + this.#durable.length;
+  }
+
+  /** The disk space that the file takes. Preallocation is sparse, as on a real disk. */
+  get usedBytes(): number {
+    return Math.min(this.sizeBytes, this.#writtenEnd);
   }
 
   /** The file size that a process sees, after any injected truncation. */
@@ -71,6 +77,7 @@ export class DiskFile {
     if (bytes.length === 0) return;
     this.grow(position + bytes.length);
     this.#bytes.set(bytes, position);
+    this.#writtenEnd = Math.max(this.#writtenEnd, position + bytes.length);
     this.damage?.onWritten(position, position + bytes.length);
     this.#soil(position, position + bytes.length);
   }

@@ -89,10 +89,10 @@ export class Database {
     return treeBytes + this.sessions.size * SESSION_SNAPSHOT_BYTES;
   }
 
-  /** How much the log would grow if all znodes were deleted one by one. */
+  /** How much the log would grow if all znodes were deleted one by one, and all sessions ended. */
   get deletionBytes(): number {
     const { nodes } = this.tree;
-    return nodes.totalPathBytes + nodes.count * DELETE_LOG_BYTES;
+    return nodes.totalPathBytes + (nodes.count + this.sessions.size) * DELETE_LOG_BYTES;
   }
 
   /** Replaces the tree and sessions. The old tree must not be used afterwards. */

@@ -70,7 +70,8 @@ export class SoloServer implements Proposer {
     if (overload.version !== this.#measuredVersion) {
       const { version, writes, ownRefusals, slackBytes } = overload;
       this.#measuredVersion = version;
-      writes.decide(ownRefusals, writes.appliedCost + slackBytes, 'memory or disk is full');
+      const refusals = ownRefusals | writes.rationed;
+      writes.decide(refusals, writes.appliedCost + slackBytes, 'memory or disk is full');
     }
     this.order.tick();
   }

@@ -1,8 +1,8 @@
 /**
- * Rations the requests that the pressure table never refuses, but that use up a full server: new
- * sessions, reconfigurations and failed writes (ADR 49). Together they may log a small part of the
- * disk's reserve. After that, or once half of the memory's reserve is left for locks, each address
- * gets one session or reconfiguration per second, so that an operator can still connect.
+ * Rations the requests that a full server still needs, but that use it up: new sessions,
+ * reconfigurations, containers, ACLs and failed writes (ADR 49). Together they may log a small part
+ * of the disk's reserve. After that, or once half of the memory's reserve is left for locks, each
+ * address gets one session or reconfiguration per second, so that an operator can still connect.
  */
 
 import { isSameHost } from '@zabra/protocol';
@@ -23,10 +23,10 @@ export class Allowance {
   readonly #hosts = new Set<string>();
   #periodEndMs = 0;
 
-  /** `reserveBytes`: what is left of the disk's reserve; Infinity while it is not in use. */
-  onMeasured(reserveBytes: number): void {
+  /** `reserveBytes`: what is left of the disk's reserve. While unused, it renews the allowance. */
+  onMeasured(reserveBytes: number, isInUse: boolean): void {
     this.#allowedBytes = reserveBytes * ALLOWANCE_PART;
-    if (reserveBytes === Number.POSITIVE_INFINITY) this.#usedBytes = 0;
+    if (!isInUse) this.#usedBytes = 0;
     this.isSpent = this.#usedBytes > this.#allowedBytes;
   }
 

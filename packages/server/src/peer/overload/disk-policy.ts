@@ -94,11 +94,11 @@ export function levelAfter(facts: DiskFacts, verdict: DiskVerdict, logBytes: num
   if (freeBytes - (isAboveFloor ? 0 : deletionBytes) < reserve / 4) return Level.CRITICAL;
   // Updates must leave space for the snapshots that a purge, or a return to the ensemble, needs.
   const seriesBytes = seriesBytesOf(facts);
-  const hasSeries = isShared && lackFor(facts, seriesBytes, 'purge') === null;
-  const remedyBytes = deletionBytes + (hasSeries ? seriesBytes : 0);
-  if (freeBytes - remedyBytes < reserve / 2) return Level.SCARCE;
+  const fits = isShared && log.freeBytes - deletionBytes >= seriesBytes;
+  const leftBytes = freeBytes - deletionBytes - (fits ? seriesBytes : 0);
+  if (leftBytes < reserve / 2) return Level.SCARCE;
   const isPurging = retainCount > 0 && isShared;
-  return isPurging || freeBytes - remedyBytes < reserve ? Level.TIGHT : Level.FULL;
+  return isPurging || leftBytes < reserve ? Level.TIGHT : Level.FULL;
 }
 
 /** Why a snapshot would take space that the log needs; null if it fits. */
@@ -113,7 +113,9 @@ export function lackFor(facts: DiskFacts, bytes: number, purpose: SnapshotPurpos
     purge: deletionBytes + (hasLocks ? reserve / 3 : lastBytes),
     repair: Math.min(reserve / 4, 8 * LOG_SPARE_BYTES),
   };
-  const neededBytes = bytes + spareBytes[facts.isShared ? purpose : 'repair'];
+  // If no purge follows, the space kept for a snapshot belongs to one from the leader.
+  const keptBytes = purpose === 'regular' && facts.retainCount === 0 ? bytes : 0;
+  const neededBytes = bytes + keptBytes + spareBytes[facts.isShared ? purpose : 'repair'];
   const freeBytes = Math.max(0, facts.snap.freeBytes);
   if (freeBytes >= neededBytes) return null;
   return `it needs ${mibText(neededBytes)} in dataDir, but ${mibText(freeBytes)} are free`;

@@ -63,7 +63,7 @@ export class LeaderPressure {
 
   #decide(followers: readonly LearnerHandler[]): void {
     const { writes, ownRefusals, slackBytes, disk, ledger } = this.#own;
-    let refusals = ownRefusals;
+    let refusals = ownRefusals | writes.rationed;
     let costMax = writes.appliedCost + slackBytes;
     // Without a quorum nothing commits anyway, and a lack of space would be the wrong reason.
     if (this.#isQuorum(followers)) {

@@ -138,10 +138,11 @@ describe('a full disk', () => {
     const fixture = new OverloadFixture();
     const { disk } = fixture.server.overload;
     fixture.setFree(200 * MIB);
-    assert.equal(disk.whyNoSnapshot(50 * MIB, 'regular'), null);
-    assert.match(disk.whyNoSnapshot(100 * MIB, 'regular') ?? '', /needs 228 MiB in dataDir/);
+    assert.equal(disk.whyNoSnapshot(30 * MIB, 'regular'), null);
+    // Without autopurge, a second one must still fit.
+    assert.match(disk.whyNoSnapshot(50 * MIB, 'regular') ?? '', /needs 228 MiB in dataDir/);
     assert.equal(disk.whyNoSnapshot(100 * MIB, 'repair'), null);
-    const facts = { ...disk.facts, deletionBytes: 160 * MIB };
+    const facts = { ...disk.facts, deletionBytes: 160 * MIB, retainCount: 3 };
     assert.match(lackFor(facts, 50 * MIB, 'regular') ?? '', /needs 338 MiB/);
     assert.match(lackFor(facts, 50 * MIB, 'purge') ?? '', /needs 223 MiB/);
     assert.equal(lackFor(facts, 50 * MIB, 'repair'), null);

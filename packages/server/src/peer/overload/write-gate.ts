@@ -54,6 +54,11 @@ export class WriteGate {
     return this.refusals !== 0 || this.#orderedCost > this.#costMax;
   }
 
+  /** What a leader or standalone server refuses because its allowance is spent. */
+  get rationed(): number {
+    return this.#allowance.isSpent ? Demand.LASTING : 0;
+  }
+
   /** The level of the fullest disk that matters: our own, or one for which the leader refuses. */
   get #diskLevel(): number {
     const { largeUpdate, smallUpdate, deletion } = PRESSURE;
@@ -67,8 +72,8 @@ export class WriteGate {
     const isProgress = isWritingSnapshot || snapshotBytes < this.#snapshotBytes;
     if (isProgress || this.refusals === 0) this.#passCount = 0;
     this.#snapshotBytes = snapshotBytes;
-    const isInReserve = this.#diskLevel >= Level.TIGHT;
-    this.#allowance.onMeasured(isInReserve ? Math.min(reserveBytes, freeBytes) : Infinity);
+    const isInUse = this.#diskLevel >= Level.TIGHT;
+    this.#allowance.onMeasured(isInUse ? Math.min(reserveBytes, freeBytes) : reserveBytes, isInUse);
   }
 
   onOrdered(proposal: Proposal): void {
@@ -152,11 +157,14 @@ export class WriteGate {
 
   /** The leader's check, which includes the writes in flight. */
   refuses(request: OpRequest, pending: PendingChanges): boolean {
-    const disk = this.#disk.levelAfter(this.#inFlightBytes + request.end - request.start);
+    const bytes = request.end - request.start;
+    const disk = this.#disk.levelAfter(this.#inFlightBytes + bytes);
     const ofCost = this.#orderedCost > this.#costMax ? Demand.GROWING : 0;
     const refusals = this.refusals | refusalsAt({ disk }) | ofCost;
-    const isRefused = (demandOf(this.#database, request, pending) & refusals) !== 0;
+    const demand = demandOf(this.#database, request, pending);
+    const isRefused = (demand & (refusals | this.rationed)) !== 0;
     if (isRefused) this.refusedCount++;
+    else if ((demand & Demand.LASTING) !== 0) this.#allowance.onLogged(bytes);
     return isRefused;
   }
 }

@@ -36,6 +36,10 @@ export class Janitor {
   visit(): void {
     this.#client?.hangUp();
     this.#insist('a read', m.read(OpCode.getData, m.LARGE), []);
+    this.lock();
+  }
+
+  lock(): void {
     this.#insist('a lock', m.create('/lock-', 10, CreateMode.EPHEMERAL_SEQUENTIAL), []);
   }
 

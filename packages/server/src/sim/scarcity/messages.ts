@@ -5,6 +5,7 @@ import {
   OPEN_ACL_UNSAFE,
   OpCode,
   writeCreateRequest,
+  writeSetACLRequest,
   writeStringVector,
 } from '@zabra/protocol';
 import type { Message } from './raw-client.ts';
@@ -24,6 +25,12 @@ export function create(
 
 export function setData(path: string, bytes: number): Message {
   return [OpCode.setData, (w) => [w.string(path), w.bytes(new Uint8Array(bytes)), w.int(-1)]];
+}
+
+/** Leaves the znode open to all. */
+export function setAcl(path: string, bytes: number): Message {
+  const acl = [...OPEN_ACL_UNSAFE, { perms: 1, scheme: 'digest', id: 'user:'.padEnd(bytes, 'p') }];
+  return [OpCode.setACL, (w) => writeSetACLRequest(w, { path, acl, version: -1 })];
 }
 
 export function erase(path: string, version = -1): Message {

@@ -12,7 +12,11 @@ import { VICES, type ViceName } from './vices.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
-const VICE_NAMES = (Object.keys(VICES) as ViceName[]).filter((name) => name !== 'containing');
+/** Regular snapshots then compete with the log for a small disk. */
+const SNAP_LOG_BYTES = 300 * KIB;
+/** They spend the reserves, and come on top of the other vices. */
+const LASTING_NAMES: readonly ViceName[] = ['containing', 'permitting'];
+const VICE_NAMES = (Object.keys(VICES) as ViceName[]).filter((one) => !LASTING_NAMES.includes(one));
 
 export interface Scarcity {
   readonly memoryBytes: number;
@@ -69,7 +73,8 @@ export function drawScarcityPlan(prng: Prng): [Plan, Scarcity] {
     floodMs: prng.pick([1500, 3000, 3000, 12_000]),
     slowSyncMs: voterCount > 1 ? prng.pick([0, 100]) : 0,
   };
-  // Any loop of writes that may use a disk's reserve spends it, as the manual says.
-  if (!isDiskSmall && prng.chance(1, 5)) scarcity.vices.push('containing');
-  return [plan, scarcity];
+  if (prng.chance(1, 5)) scarcity.vices.push('containing');
+  const snapSizeLimitBytes = isDiskSmall && prng.chance(1, 2) ? SNAP_LOG_BYTES : 0;
+  if (prng.chance(1, 5)) scarcity.vices.push('permitting');
+  return [{ ...plan, settings: { ...plan.settings, snapSizeLimitBytes } }, scarcity];
 }

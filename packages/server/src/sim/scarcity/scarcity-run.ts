@@ -22,6 +22,8 @@ const STABLE = 'Overload causes no election';
 const UNCHANGED = 'A refused write changes nothing';
 /** The part of a request that is not data. */
 const REQUEST_BYTES = 200;
+/** More transactions than the smaller `commitLogCount` of a plan. */
+const MISSED_COUNT = 6;
 
 export interface ScarcityResult {
   readonly seed: number;
@@ -115,10 +117,16 @@ class Siege {
     }
   }
 
+  /** A member that misses some locks may need a snapshot from the leader. */
   #restart(): void {
     const stage = this.#stage;
-    stage.server(stage.prng.pick(stage.sids)).kill();
+    const sid = stage.prng.pick(stage.sids);
+    stage.server(sid).kill();
     stage.run(stage.prng.pick([50, 1500]));
+    if (stage.plan.voterCount > 1) {
+      const janitor = new Janitor(stage, (sid % stage.plan.voterCount) + 1);
+      for (let count = 0; count < MISSED_COUNT; count++) janitor.lock();
+    }
     stage.recover(0);
   }
 }

@@ -94,6 +94,10 @@ export const VICES = {
     const next = () => m.create(den.newPath(0), 1800, CreateMode.CONTAINER);
     flood(den, Math.min(den.appetiteBytes, 3 << 20), () => [next(), 1800]);
   },
+  /** Likewise, but it fills only the log. */
+  permitting(den: Den) {
+    flood(den, Math.min(den.appetiteBytes, 3 << 20), () => [m.setAcl(m.LARGE, 1800), 1800]);
+  },
   batching(den: Den) {
     const part = () => m.create(den.newPath(40), 1000);
     flood(den, den.appetiteBytes, () => [m.several(OpCode.multi, times(16, part)), 17_000]);

@@ -95,10 +95,10 @@ export class SimDisk {
     };
   }
 
-  /** The size of all files. */
+  /** The space that all files take. */
   get usedBytes(): number {
     const files = [this.#log, this.#snap].flatMap(({ names }) => [...names.files.values()]);
-    return files.reduce((sum, { visibleBytes }) => sum + visibleBytes, 0);
+    return files.reduce((sum, { usedBytes }) => sum + usedBytes, 0);
   }
 
   /** Changes the latencies and fault rates for later requests. */
