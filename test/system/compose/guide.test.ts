@@ -8,6 +8,7 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { freePorts } from '#server/host/free-ports.test-kit.js';
+import { ROOT } from '../../integration/process/server-process.ts';
 import { ManualPage } from '../manual/manual-page.ts';
 
 const IMAGE = process.env['ZABRA_TEST_IMAGE'];
@@ -30,6 +31,7 @@ for (const [name, file, commands, preparation] of [
       fs.rmSync(cwd, { recursive: true });
     });
     const ports = await freePorts(3);
+    const servers = ports.map((port) => `127.0.0.1:${port}`).join(',');
     const text = page
       .block(file, { 'localhost/zabra': IMAGE })
       .replaceAll(/(?<="127\.0\.0\.1:)\d+/g, () => `${ports.pop()}`);
@@ -39,6 +41,8 @@ for (const [name, file, commands, preparation] of [
     const programs = { 'docker compose exec': `${compose} exec -T`, 'docker compose': compose };
     const { stdout, stderr } = await run(page.block(commands, programs));
     assert.match(stdout + stderr, /^Created \/hello$/m);
+    // The host cannot resolve the members' names.
+    if (name === 'without TLS') await run(`${path.join(ROOT, 'bin/zabra')} status ${servers}`);
   });
 }
 

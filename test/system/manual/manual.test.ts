@@ -151,20 +151,20 @@ describe('the commands of the manual', { concurrency: 1, timeout: 850_000 }, () 
     const config = installing.block('server.1=127.0.0.1');
     for (const number of [1, 2, 3]) {
       const folder = `/tmp/zk${number}`;
-      const input = config
-        .replace('/tmp/zk1', folder)
-        .replace('clientPort=2181', `clientPort=${2180 + number}`);
+      const input = config.replace('/tmp/zk1', folder);
       await first.run(`mkdir ${folder}\ncat >${folder}/zoo.cfg`, { input });
       const own = { 'echo 1': `echo ${number}`, '/tmp/zk1': folder };
       await first.run(installing.block('ZOO_LOG_DIR=/tmp/zk1', own));
     }
     const status = 'until bin/zkServer.sh status /tmp/zk2/zoo.cfg; do sleep 0.2; done';
     assert.match(await first.run(status), /^Mode: \w+$/m);
+    const all = await first.run('until bin/zabra status 127.0.0.1:2181; do sleep 0.2; done');
+    assert.match(all, /127\.0\.0\.1:2183/);
     await first.run(
       'for n in 1 2 3; do bin/zkServer.sh stop /tmp/zk$n/zoo.cfg; done; rm -r /tmp/zk1',
     );
 
-    const input = config.replaceAll(/^server.*\n?/gm, '');
+    const input = `clientPort=2181\n${config.replaceAll(/^server.*\n?/gm, '')}`;
     await first.run('cat >conf/zoo.cfg\ncp conf/zoo.cfg my.cfg', { input });
     const foreground = 'bin/zkServer.sh start-foreground';
     // A foreground server never exits by itself.

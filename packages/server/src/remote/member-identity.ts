@@ -25,6 +25,11 @@ export interface Reference {
 const IDENTIFY_MS_MAX = 3000;
 const CLOSE_MS_MAX = 2000;
 
+/** The low byte of the ID of the server that granted the session. */
+export function sidByteOf({ sessionId }: ZooKeeperClient): number {
+  return Number(BigInt.asUintN(64, sessionId) >> 56n);
+}
+
 /** Returns the reason if the server does not identify itself. */
 export async function askIdentity(
   server: string,
@@ -35,7 +40,7 @@ export async function askIdentity(
   let client: ZooKeeperClient | null = null;
   try {
     client = await openSession(server, flags, IDENTIFY_MS_MAX, cancel);
-    const sidByte = Number(BigInt.asUintN(64, client.sessionId) >> 56n);
+    const sidByte = sidByteOf(client);
     const timeout = AbortSignal.timeout(IDENTIFY_MS_MAX);
     const signal = AbortSignal.any(cancel === undefined ? [timeout] : [timeout, cancel]);
     await client.sync('/', { signal });

@@ -1,6 +1,7 @@
 /**
  * Discovers the members of an ensemble and their client addresses by reading the configuration from
- * any one member. If no member is serving, the addresses that the user supplied are used instead.
+ * any one member. If no member is serving, or the listed addresses do not work from this machine,
+ * the addresses that the user supplied are used instead.
  */
 
 import process from 'node:process';
@@ -10,7 +11,13 @@ import type { EnsembleConfig, Member } from '../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../zab/ensemble-text.ts';
 import { askWord, parseSrvr } from './four-letter-word.ts';
 import { checkAnswer, type Verdict } from './member-evidence.ts';
-import { askIdentity, type Reference, type Sighting, Verdicts } from './member-identity.ts';
+import {
+  askIdentity,
+  type Reference,
+  type Sighting,
+  sidByteOf,
+  Verdicts,
+} from './member-identity.ts';
 import { openSession, type SessionFlags, warnOnce, withoutChroot, wordTlsOf } from './session.ts';
 
 export interface MemberPlace {
@@ -37,17 +44,24 @@ export async function findMembers(
   try {
     const client = await openSession(withoutChroot(servers), flags, CONNECT_MS_MAX);
     try {
-      if (await isStandalone(client.server, flags)) return named;
+      const mode = await modeAt(client.server, flags);
+      if (mode === 'standalone') return named;
       const { data } = await client.getConfig();
       const { config } = parseEnsembleText(Buffer.from(data ?? []).toString());
       const port = named[0]?.port ?? PORT_DEFAULT;
       const listed = config === null ? [] : withoutWildcards(config, client.server).members;
       const members = listed.map((one) => placeOfMember(one, isSecure, port));
-      const isClear = new Set(members.map(addressOf)).size === members.length;
-      if (isClear && config !== null)
+      const own = members.find(({ sid }) => sid % 256 === sidByteOf(client));
+      const address = own === undefined ? client.server : addressOf(own);
+      let reason: string | null = null;
+      if (new Set(members.map(addressOf)).size < members.length) {
+        reason = `the server.N settings list no ${isSecure ? 'secure ' : ''}client ports`;
+      } else if (mode !== null && address !== client.server && !(await modeAt(address, flags))) {
+        reason = `${client.server} is listed as ${address}, which does not answer from here`;
+      }
+      if (reason === null && config !== null)
         return withChecks(members, { server: client.server, config }, flags);
       if (named.length < members.length) {
-        const reason = `the server.N settings list no ${isSecure ? 'secure ' : ''}client ports`;
         process.stderr.write(
           `Querying only ${named.length} of ${members.length} members: ${reason}\n`,
         );
@@ -90,9 +104,14 @@ function withChecks(
 
 /** A standalone server restored from an ensemble's backup still has that ensemble's member list. */
 export async function isStandalone(server: string, flags: SessionFlags): Promise<boolean> {
+  return (await modeAt(server, flags)) === 'standalone';
+}
+
+/** Null if the server does not answer `srvr`, or is not serving. */
+async function modeAt(server: string, flags: SessionFlags): Promise<string | null> {
   const { host, port } = placeOf(server);
   const answer = askWord(host, port, 'srvr', CONNECT_MS_MAX, wordTlsOf(flags));
-  return parseSrvr(await answer.catch(() => '')).mode === 'standalone';
+  return parseSrvr(await answer.catch(() => '')).mode;
 }
 
 /**

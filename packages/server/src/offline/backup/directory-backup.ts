@@ -56,8 +56,8 @@ export function directoriesOf(place: string): DataDirectories {
   if (isElsewhere && directories.snap === directories.log && !isConfiguration(place)) {
     throw new Error(
       `Cannot read "${place}": it has no transaction log. The server may use a separate ` +
-        "dataLogDir. Specify the server's zoo.cfg, or one snapshot file. To restore a copy of " +
-        'both directories, add --log-copy',
+        'dataLogDir. Specify a zoo.cfg that names both directories, or one snapshot file. To ' +
+        'restore a copy of both directories unchanged, add --log-copy',
     );
   }
   refuseSeveral(place, directories);

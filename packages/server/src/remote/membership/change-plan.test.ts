@@ -189,3 +189,9 @@ for (const [model, host, expected] of [
     assert.equal(lineOf(newMember({ sid: 2, host }, members)), `server.2=${expected}`);
   });
 }
+
+it('a new member does not listen on all interfaces if the others may not', () => {
+  const { members } = configOf(['server.1=zk1:1:2']);
+  const member = newMember({ sid: 2, host: 'zk2', clientPort: 3 }, members);
+  assert.equal(lineOf(member), 'server.2=zk2:1:2:observer;zk2:3');
+});

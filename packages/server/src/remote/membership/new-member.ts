@@ -58,9 +58,9 @@ export function newMember(server: NewServer, models: readonly Member[]): Member 
       const reason = `${PORTS[name][0]} is ${port}, which is also its quorum or election port`;
       throw new Refusal('INVALID', `Cannot add server ${sid}: ${reason}. Choose another port`);
     }
-    // If the others listen on one interface only, the new member must not open all of its own.
-    const isBound = models.some(({ [kind]: at }) => at !== null && !isEveryHost(at.host));
-    return isBound ? formatHostPort({ host, port }) : String(port);
+    // A line without a client port hides `clientPortAddress`, which may be a single interface.
+    const isOpen = models.every(({ [kind]: at }) => at !== null && isEveryHost(at.host));
+    return isOpen ? String(port) : formatHostPort({ host, port });
   };
   const peer = `${formatHostPort({ host, port: portOf('quorumPort') })}:${portOf('electionPort')}`;
   const clients = `${clientOf('clientPort', 'client')};${clientOf('securePort', 'secureClient')}`;
