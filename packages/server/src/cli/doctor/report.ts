@@ -76,8 +76,8 @@ function factLines(report: Report): (readonly [string, string])[] {
   if (running !== null) {
     const version = running.version ?? 'of an unknown version';
     const process = running.pid === 0 ? 'a process' : `process ${running.pid}`;
-    const mode = running.mode ?? 'not serving on a plaintext port';
-    lines.push(['running', `${process}, ${version}, ${mode}`]);
+    const state = running.mode ?? 'not serving on a plaintext port';
+    lines.push(['running', `${process}, ${version}, ${state}`]);
   }
   const honoured = keys.filter(({ verdict }) => verdict === 'honoured').map(({ name }) => name);
   lines.push(['keys', `${honoured.length} of ${keys.length} honoured: ${someOf(honoured, 12)}`]);
