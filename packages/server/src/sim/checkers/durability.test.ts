@@ -5,6 +5,7 @@ import { describe, it } from 'node:test';
 import { adler32, JuteWriter, makeZxid, OpCode, Prng, utf8Encode } from '@zabra/protocol';
 import type { DiskRequest } from '../../log/disk.ts';
 import { encodeIntent } from '../../log/intent.ts';
+import { writeLogHeader } from '../../log/log-format.ts';
 import { HEALTHY_DISK } from '../world/plan.ts';
 import { SimClock } from '../world/sim-clock.ts';
 import { SimDisk } from '../world/sim-disk.ts';
@@ -32,9 +33,11 @@ class Bench {
   );
   readonly durability: Durability = new Durability(this.ledger);
   readonly disks = new Map<number, SimDisk>();
+  readonly header = new Uint8Array(16);
   #token = 0;
 
   constructor() {
+    writeLogHeader(this.header);
     for (let sid = 1; sid <= 4; sid++) {
       const disk = new SimDisk(this.clock, new Prng(sid), HEALTHY_DISK);
       disk.open((request) => this.durability.onStored(sid, request));
@@ -51,7 +54,7 @@ class Bench {
   /** Writes a log file that contains the given transactions. */
   log(sid: number, ...zxids: readonly number[]): void {
     const w = new JuteWriter();
-    w.raw(new Uint8Array(16), 0, 16);
+    w.raw(this.header, 0, 16);
     for (const zxid of zxids) w.raw(logEntry(zxid), 0, logEntry(zxid).length);
     const name = `log.${(zxids[0] ?? 0).toString(16)}`;
     const create = { kind: 'create', directory: 'log', token: 0, preallocateBytes: 4096 } as const;
@@ -95,6 +98,13 @@ describe('Durability', () => {
     assert.equal(bench.durability.history(1).has(TWO), false);
     bench.submit(1, { kind: 'sync', directory: 'log', token: 0, name });
     assert.equal(bench.durability.history(1).has(TWO), true);
+  });
+
+  it('does not count the entries of a file whose header was torn off (seed 3833)', () => {
+    const bench = new Bench();
+    bench.header.fill(0, 0, 2);
+    bench.log(1, ONE);
+    assert.equal(bench.durability.history(1).has(ONE), false);
   });
 
   it('ignores logs left over from an unfinished installation (seed 888000386)', () => {

@@ -18,6 +18,7 @@ import { type Intent, readIntent } from '../../log/intent.ts';
 import type { SimDisk } from '../world/sim-disk.ts';
 
 const LOG_HEADER_BYTES = 16;
+const LOG_MAGIC = 0x5a4b4c47;
 const CHECKSUM_BYTES = 8;
 const LENGTH_BYTES = 4;
 const END_MARKER = 0x42;
@@ -176,6 +177,8 @@ export class DurableHistory {
     }
     const content = file.durableContent();
     const view = new DataView(content.buffer, content.byteOffset, content.byteLength);
+    // A torn first write can leave entries without a header. No server reads those.
+    if (content.length < LOG_HEADER_BYTES || view.getInt32(0) !== LOG_MAGIC) return;
     for (;;) {
       const end = entryEnd(content, view, log.endBytes);
       if (end < 0) return;
