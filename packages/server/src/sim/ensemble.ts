@@ -142,6 +142,7 @@ export class SimEnsemble {
       },
       onEvent: (server, event) => {
         this.#trace.line(nameOf(server), `${event.level} ${event.source}: ${event.message}`);
+        checkers.onLogged(server.sid, event.message);
         this.listener?.onEvent?.(server, event);
       },
       onEnded: (server, exit) => this.#onEnded(server, exit),

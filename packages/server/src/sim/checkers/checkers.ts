@@ -106,11 +106,19 @@ export class Checkers {
     }
     // Traffic to and from non-members is not checked.
     if (Number.isNaN(sidOf(from.host)) || Number.isNaN(sidOf(from.other.host))) return;
+    if (from === from.connection.acceptor && port === OBSERVER_MASTER_PORT) {
+      this.clientWire.onObserving(sidOf(from.other.host), sidOf(from.host));
+    }
     const isQuorum = QUORUM_PORTS.some((one) => one === port) || port === OBSERVER_MASTER_PORT;
     if (isQuorum) this.#quorumWire.onSent(from, sidOf, bytes);
     else if (ELECTION_PORTS.some((one) => one === port)) {
       this.#electionWire.onSent(from, sidOf(from.host), bytes);
     }
+  }
+
+  /** A learner can begin to serve and leave its role within one turn, which no status shows. */
+  onLogged(sid: number, message: string): void {
+    if (message.startsWith('Serving clients in epoch')) this.#leaderless.onServing(sid);
   }
 
   /** Checks a server's status at the end of a turn. */

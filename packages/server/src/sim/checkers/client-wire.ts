@@ -71,9 +71,15 @@ export class ClientWire {
   readonly #turnsUs = new Map<number, number>();
   readonly #reader = new JuteReader();
   #hasUndeclaredLed = false;
+  /** The observers that have replicated from an undeclared follower. */
+  readonly #behindUndeclared = new Set<number>();
 
   onLeading(sid: number): void {
     this.#hasUndeclaredLed ||= this.undeclared.includes(sid);
+  }
+
+  onObserving(sid: number, masterSid: number): void {
+    if (this.undeclared.includes(masterSid)) this.#behindUndeclared.add(sid);
   }
 
   onTurnEnd(sid: number, nowUs: number): void {
@@ -141,7 +147,8 @@ export class ClientWire {
   }
 
   #hasLeases(sid: number): boolean {
-    return !this.#hasUndeclaredLed && !this.undeclared.includes(sid);
+    if (this.#hasUndeclaredLed || this.#behindUndeclared.has(sid)) return false;
+    return !this.undeclared.includes(sid);
   }
 
   #lineOf(endpoint: Endpoint): ClientLine {

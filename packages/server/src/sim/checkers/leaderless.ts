@@ -29,6 +29,10 @@ export class Leaderless {
     }
   }
 
+  onServing(sid: number): void {
+    this.#idle.delete(sid);
+  }
+
   onTurnEnd(sid: number, { serving, readOnly }: PeerStatus): void {
     const hasAnswered = this.#answering.delete(sid);
     if (serving || readOnly) {
