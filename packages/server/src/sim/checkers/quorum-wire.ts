@@ -155,7 +155,9 @@ export class QuorumWire {
         const held = () => `${where()}, its disk ends at ${zxidToHex(lastZxid)}`;
         expectThat(zxid === 0 || zxid === lastZxid, SPEAK, held);
         // A learner may discard a never-committed history in favor of a member that has data.
-        const isGivenUp = epoch === 0 && this.#ledger.committedUpTo(Math.max(lastZxid, 0)) === 0;
+        // An observer is in no quorum, so nothing depends on its history.
+        const isFree = c.isObserver || this.#ledger.committedUpTo(Math.max(lastZxid, 0)) === 0;
+        const isGivenUp = epoch === 0 && isFree;
         const isTrue = epoch === -1 || epoch === history.currentEpoch || isGivenUp;
         expectThat(
           isTrue,
