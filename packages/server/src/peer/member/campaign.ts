@@ -118,7 +118,7 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
   }
 
   get ensembleText(): string {
-    return this.#parts.membership.committedText;
+    return this.#parts.membership.voteText;
   }
 
   get pendingText(): string {

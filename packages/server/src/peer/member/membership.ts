@@ -35,6 +35,8 @@ export class Membership {
   #verifiers: readonly QuorumVerifier[];
   /** This server's line in the last configuration that listed it. */
   #own: Member | null;
+  /** Whether a configuration with a version, which only a leader assigns, has listed this server. */
+  #wasAdmitted: boolean;
 
   /** `proposed` is dropped unless it is the newer one. */
   constructor(sid: number, committed: EnsembleConfig, proposed: EnsembleConfig | null) {
@@ -43,6 +45,7 @@ export class Membership {
     this.#committed = viewOf(committed);
     this.#verifiers = [this.#committed.verifier];
     this.#own = memberOf(committed, sid) ?? (proposed === null ? null : memberOf(proposed, sid));
+    this.#wasAdmitted = committed.version > 0;
     if (proposed !== null) this.propose(proposed);
   }
 
@@ -52,6 +55,15 @@ export class Membership {
 
   get committedText(): string {
     return this.#committed.text;
+  }
+
+  /**
+   * The configuration in this server's votes. Others adopt one with a higher version, so a server
+   * that was never a member, such as the observer of a backup, sends no version.
+   */
+  get voteText(): string {
+    if (this.#wasAdmitted) return this.committedText;
+    return formatEnsembleText({ ...this.committed, version: 0 });
   }
 
   /** Null while no configuration waits for its commit. */
@@ -150,7 +162,9 @@ export class Membership {
     if ((this.proposed?.version ?? 0) <= config.version) this.#proposed = null;
     const proposed = this.#proposed === null ? [] : [this.#proposed.verifier];
     this.#verifiers = [this.#committed.verifier, ...proposed];
-    this.#own = memberOf(config, this.sid) ?? this.#own;
+    const own = memberOf(config, this.sid);
+    this.#own = own ?? this.#own;
+    this.#wasAdmitted ||= own !== null;
     return true;
   }
 }
