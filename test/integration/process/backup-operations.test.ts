@@ -39,19 +39,18 @@ it('O3: a schedule reports a stall, and follows an ensemble whose members were r
     await Promise.all([1, 2, 3].map((sid) => ensemble.server(sid).end('SIGTERM')));
     await untilStalled(1);
     await backup.until(/^Warning: /m);
-    const lines = [1, 2, 3].map((sid) => ensemble.line(sid));
+    // No client port that the backup knows opens again, so only its observer learns the new list.
+    const lines = [1, 2, 3].map((sid) => ensemble.line(sid, { movesClients: sid === 1 }));
     for (const sid of [3, 2]) ensemble.start(sid, lines);
     await ensemble.leader(2, 3);
-    await ensemble.start(1, lines).waitUntilServing(DEADLINE_MS);
-    await recordsWriteTo(1);
+    ensemble.start(1, lines);
+    await recordsWriteTo(3);
     await untilStalled(0);
-    // The only address that the backup was given.
     await ensemble.server(1).end('SIGKILL');
-    const sinceMs = Date.now();
     await recordsWriteTo(2);
+    // Only a session with a member can confirm a time after the last transaction.
     const isComplete = () =>
-      (readManifest(join(to, 'archive')).at(-1)?.untilMs ?? 0) > Date.now() - 1500 &&
-      Date.now() > sinceMs + 6000;
+      readManifest(join(to, 'archive')).some(({ untilMs, lastMs }) => untilMs > lastMs);
     await waitFor('a complete archive of an idle ensemble', DEADLINE_MS, isComplete);
     await stop(backup);
     assert.equal(readManifest(join(to, 'archive')).length, 1, 'there is no gap');

@@ -1,6 +1,7 @@
 /**
  * Tracks the members of the ensemble that a scheduled backup follows. The backup connects to the
- * addresses that the user gave, and to the last known members if those do not answer.
+ * addresses that the user gave, and, if those do not answer, to the members that a server or the
+ * backup's observer last reported.
  *
  * Servers can report different lists of members, for example during a rolling restart. The session
  * therefore outlives the backup's observers, so that the list changes only if the session moves to
@@ -8,8 +9,8 @@
  */
 
 import type { ZooKeeperClient } from '@zabra/client';
-import { formatHostPort } from '@zabra/protocol';
-import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
+import { formatHostPort, isEveryHost } from '@zabra/protocol';
+import type { EnsembleConfig, Member } from '../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
 import { placeOfMember, placesOf, withoutWildcards } from '../members.ts';
 import { openSession, type SessionFlags, withoutChroot, wordTlsOf } from '../session.ts';
@@ -23,7 +24,8 @@ export class BackupServers {
   failure = '';
   readonly #given: string;
   readonly #flags: SessionFlags;
-  #usesMembers = false;
+  /** The members that the next session tries; none for the given addresses. */
+  #fallback: readonly Member[] = [];
   #client: ZooKeeperClient | null = null;
 
   constructor(servers: string, flags: SessionFlags) {
@@ -33,15 +35,17 @@ export class BackupServers {
 
   /** The connect string for the next session. */
   get address(): string {
-    if (!this.#usesMembers || this.members === null) return this.#given;
+    if (this.#fallback.length === 0) return this.#given;
     const isSecure = wordTlsOf(this.#flags) !== null;
     const port = placesOf(this.#given)[0]?.port ?? 0;
-    const places = this.members.members.map((member) => placeOfMember(member, isSecure, port));
-    return places.map(formatHostPort).join(',');
+    const places = this.#fallback.map((member) => placeOfMember(member, isSecure, port));
+    // A wildcard in the observer's list would reach this machine.
+    const usable = places.filter(({ host }) => !isEveryHost(host));
+    return [...new Set(usable.map(formatHostPort))].join(',');
   }
 
   /** Updates `members`. Returns a zxid that covers all commits, or null if there is no reply. */
-  async sync(): Promise<number | null> {
+  async sync(observed: () => readonly Member[]): Promise<number | null> {
     try {
       this.#client ??= await openSession(this.address, this.#flags, SYNC_MS_MAX);
       const signal = AbortSignal.timeout(SYNC_MS_MAX);
@@ -54,7 +58,10 @@ export class BackupServers {
       this.failure = '';
       return zxid;
     } catch (error) {
-      if (this.#client === null) this.#usesMembers = !this.#usesMembers;
+      if (this.#client === null) {
+        const wasGiven = this.#fallback.length === 0;
+        this.#fallback = wasGiven ? [...(this.members?.members ?? []), ...observed()] : [];
+      }
       this.failure = (error as Error).message;
       // An ensemble whose zxid went backwards would refuse this client forever.
       this.#client?.abandon();

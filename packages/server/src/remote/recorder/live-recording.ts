@@ -62,7 +62,7 @@ export class LiveRecording implements Recording {
   }
 
   sync(): Promise<number | null> {
-    return this.#servers.sync();
+    return this.#servers.sync(() => this.#recorder?.learnedMembers ?? []);
   }
 
   async status(): Promise<RecorderStatus | null> {

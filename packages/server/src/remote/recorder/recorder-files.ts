@@ -6,14 +6,14 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { withoutKeys } from '../../config/properties-file.ts';
+import { parseProperties, readPropertiesText, withoutKeys } from '../../config/properties-file.ts';
 import { readBase } from '../../host/config-parts.ts';
 import { makePrivateDirectory, PRIVATE_FILE } from '../../host/new-file.ts';
 import { serverLine, zooCfgText } from '../../host/server-files.ts';
 import { nodeHashes } from '../../io/hashes.ts';
 import { digestIdentity } from '../../ops/identity/digest-provider.ts';
-import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
-import { formatEnsembleText } from '../../zab/ensemble-text.ts';
+import type { EnsembleConfig, Member } from '../../zab/ensemble-config.ts';
+import { formatEnsembleText, parseEnsembleText } from '../../zab/ensemble-text.ts';
 
 export interface RecorderOptions {
   /** The configuration is written to its subdirectory `conf`. */
@@ -72,4 +72,16 @@ export function writeFiles(
   fs.writeFileSync(file, `${withoutKeys(shared, isReplaced)}\n${text}`, { mode: PRIVATE_FILE });
   fs.writeFileSync(path.join(dataDir, 'myid'), `${id}\n`);
   return file;
+}
+
+/** The members that the recorder has learned from the ensemble; none until it has stored a list. */
+export function learnedMembers(zooCfg: string): readonly Member[] {
+  try {
+    const file = parseProperties(readPropertiesText(zooCfg)).get('dynamicConfigFile');
+    if (file === undefined) return [];
+    return parseEnsembleText(readPropertiesText(file)).config?.members ?? [];
+  } catch {
+    // The working directory may be deleted at any time.
+    return [];
+  }
 }

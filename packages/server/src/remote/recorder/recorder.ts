@@ -12,10 +12,10 @@ import { counterOf, epochOf } from '@zabra/protocol';
 import { EXECUTABLE } from '../../host/executable.ts';
 import type { RecorderStatus } from '../../offline/archive/archiver.ts';
 import { hex } from '../../offline/archive/manifest.ts';
-import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
+import type { EnsembleConfig, Member } from '../../zab/ensemble-config.ts';
 import type { Deadline } from '../deadline.ts';
 import { parseZxid } from '../four-letter-word.ts';
-import { type RecorderOptions, writeFiles } from './recorder-files.ts';
+import { learnedMembers, type RecorderOptions, writeFiles } from './recorder-files.ts';
 
 const TAIL_LINES = 20;
 const STATUS_MS_MAX = 5000;
@@ -29,8 +29,9 @@ const FULL_DISK = /\b(?:ENOSPC|EDQUOT)\b/;
 const LOG_PREFIX = /^.*?(?:\] - |, exiting: )/;
 
 export class Recorder {
-  /** The members at its start. It cannot find a leader that is not among them. */
+  /** The members at its start. It cannot find a leader unless one of them answers. */
   readonly members: EnsembleConfig;
+  readonly #zooCfg: string;
   readonly #child: ChildProcess;
   readonly #exited: Promise<unknown>;
   readonly #login = `super:${randomUUID()}`;
@@ -47,6 +48,7 @@ export class Recorder {
     }
     this.members = members;
     const zooCfg = writeFiles(members, options, this.#login);
+    this.#zooCfg = zooCfg;
     // A server stops when the channel to its parent closes.
     const stdio = ['ignore', 'pipe', 'pipe', 'ipc'] as const;
     const args = [EXECUTABLE, 'server', `-Djute.maxbuffer=${ZNODE_BYTES_MAX}`, zooCfg];
@@ -64,6 +66,10 @@ export class Recorder {
 
   get hasExited(): boolean {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
+  }
+
+  get learnedMembers(): readonly Member[] {
+    return learnedMembers(this.#zooCfg);
   }
 
   get state(): string {
