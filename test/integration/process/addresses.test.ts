@@ -4,9 +4,11 @@
  */
 
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { connect } from '@zabra/client';
+import { runZabra } from '#server/host/program.test-kit.js';
 import { TestEnsemble } from './ensemble.ts';
 import { askWord } from './four-letter-word.ts';
 import { readQuorum } from './health.ts';
@@ -177,5 +179,27 @@ describe('members with several addresses', { concurrency: 1 }, () => {
       await leader.waitUntilServing();
       await assertWorks(ensemble);
     });
+  });
+});
+
+it('zabra status asks members at the given addresses if the listed ones do not work', async () => {
+  const hostsOf = (sid: number) => [`127.0.0.1${sid}`];
+  await TestEnsemble.run({ kinds: ZABRA, hostsOf }, async (ensemble) => {
+    // The lines imply client ports on the members' hosts, but the ports are open only on 127.0.0.1.
+    for (const { configFile, clientPort } of ensemble.servers) {
+      const text = readFileSync(configFile, 'utf8').replaceAll(/;127.*$|^clientPort.*$/gm, '');
+      writeFileSync(configFile, `${text}\nclientPort=${clientPort}\nclientPortAddress=127.0.0.1\n`);
+    }
+    await ensemble.start();
+    const all = ensemble.servers.map(({ clientPort }) => `127.0.0.1:${clientPort}`);
+    const status = async (addresses: readonly string[]) => {
+      const program = runZabra('status', '--json', addresses.join(','));
+      const { code } = await program.ended;
+      const { members }: { members: { sid: number; address: string }[] } = JSON.parse(program.out);
+      return [code, members.filter(({ address }) => all.includes(address)).map(({ sid }) => sid)];
+    };
+    await waitFor('a healthy ensemble', 20_000, async () => (await status(all))[0] === 0);
+    assert.deepEqual(await status(all.toReversed()), [0, [1, 2, 3]]);
+    assert.deepEqual(await status(all.slice(1)), [1, [2, 3]]);
   });
 });

@@ -1,7 +1,7 @@
 /**
  * Discovers the members of an ensemble and their client addresses by reading the configuration from
  * any one member. If no member is serving, or the listed addresses do not work from this machine,
- * the addresses that the user supplied are used instead.
+ * the addresses that the user supplied take their place.
  */
 
 import process from 'node:process';
@@ -51,22 +51,27 @@ export async function findMembers(
       const port = named[0]?.port ?? PORT_DEFAULT;
       const listed = config === null ? [] : withoutWildcards(config, client.server).members;
       const members = listed.map((one) => placeOfMember(one, isSecure, port));
+      if (config === null) return named;
+      if (new Set(members.map(addressOf)).size < members.length) {
+        const reason = `the server.N settings list no ${isSecure ? 'secure ' : ''}client ports`;
+        if (named.length < members.length) {
+          process.stderr.write(
+            `Querying only ${named.length} of ${members.length} members: ${reason}\n`,
+          );
+        }
+        return named;
+      }
+      const reference = { server: client.server, config };
       const own = members.find(({ sid }) => sid % 256 === sidByteOf(client));
       const address = own === undefined ? client.server : addressOf(own);
-      let reason: string | null = null;
-      if (new Set(members.map(addressOf)).size < members.length) {
-        reason = `the server.N settings list no ${isSecure ? 'secure ' : ''}client ports`;
-      } else if (mode !== null && address !== client.server && !(await modeAt(address, flags))) {
-        reason = `${client.server} is listed as ${address}, which does not answer from here`;
+      if (mode === null || address === client.server || (await modeAt(address, flags)) !== null) {
+        return withChecks(members, reference, flags);
       }
-      if (reason === null && config !== null)
-        return withChecks(members, { server: client.server, config }, flags);
       if (named.length < members.length) {
-        process.stderr.write(
-          `Querying only ${named.length} of ${members.length} members: ${reason}\n`,
-        );
+        const reason = `${client.server} is listed as ${address}, which does not answer from here`;
+        warnOnce(`${reason}. Pass the addresses of all ${members.length} members`);
       }
-      return named;
+      return withChecks(await atNamedPlaces(members, named, reference, flags), reference, flags);
     } finally {
       await client.close();
     }
@@ -78,6 +83,24 @@ export async function findMembers(
     // Fall back to the given servers. Each is queried separately and reports its own error.
     return named;
   }
+}
+
+/** Gives each member the named address at which it answers. The others keep their listed ones. */
+async function atNamedPlaces(
+  members: readonly ListedPlace[],
+  named: readonly MemberPlace[],
+  reference: Reference,
+  flags: SessionFlags,
+): Promise<readonly ListedPlace[]> {
+  const found = await Promise.all(
+    named.map((one) => askIdentity(addressOf(one), reference, flags)),
+  );
+  return members.map((member) => {
+    const at = found.findIndex(
+      (one) => typeof one !== 'string' && one.sidByte === member.sid % 256,
+    );
+    return { ...(named[at] ?? member), sid: member.sid };
+  });
 }
 
 function withChecks(
