@@ -173,6 +173,8 @@ it('a follower keeps its data and keeps serving under a diverged Apache leader',
   assert.equal(drill.peer(1).status().digest, digest);
 });
 
-it('passes seed 914162439939, in which every follower needs a snapshot of the new leader', () => {
-  assert.equal(simulateDamage(914_162_439_939, null).failure, null);
+it('passes seeds in which followers need a snapshot of the new leader', () => {
+  for (const seed of [914_162_439_939, 1540]) {
+    assert.equal(simulateDamage(seed, null).failure, null, `seed ${seed}`);
+  }
 });

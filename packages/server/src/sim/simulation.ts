@@ -177,12 +177,11 @@ class Simulation {
     const leader = ensemble.servers.find(({ machine }) => machine?.status().role === 'leader');
     const other = this.#prng.pick(ensemble.servers);
     const victim = this.#prng.chance(1, 2) ? other : (leader ?? other);
-    const peer = victim.machine as Peer;
-    // If its history ends with a snapshot at e:0 and it becomes leader, all need its snapshot.
-    const { lastLoggedZxid } = peer.status();
-    if (lastLoggedZxid > 0 && counterOf(lastLoggedZxid) === 0) return null;
+    // A history that ends with a snapshot at e:0 matches no other, so a new leader sends its tree.
+    const ends = ensemble.statuses().map(({ lastLoggedZxid }) => lastLoggedZxid);
+    if (ends.some((zxid) => zxid > 0 && counterOf(zxid) === 0)) return null;
     this.#trace.line('simulation', `server ${victim.sid} diverges`);
-    diverge(ensemble, peer);
+    diverge(ensemble, victim.machine as Peer);
     return victim;
   }
 
