@@ -35,7 +35,7 @@ export class Membership {
   #verifiers: readonly QuorumVerifier[];
   /** This server's line in the last configuration that listed it. */
   #own: Member | null;
-  /** Whether a configuration with a version, which only a leader assigns, has listed this server. */
+  /** Whether a configuration with a version, which only a leader assigns, has listed `sid`. */
   #wasAdmitted: boolean;
 
   /** `proposed` is dropped unless it is the newer one. */
