@@ -154,9 +154,9 @@ describe('zabra server, with other arguments', () => {
     fs.cpSync(path.join(GOLDEN, 'derived-no-snapshot'), `${root}/data`, { recursive: true });
     const server = runZabra('server', config(`clientPort=${port}`, 'snapshot.trust.empty=true'));
     await waitForWord(port, 'srvr', /Mode/);
-    const said =
-      /ERROR .*Digests are not matching after transactions: 33 in total, starting at 0x2e/;
-    assert.match(server.out, said);
+    await server.until(
+      /ERROR .*Digests are not matching after transactions: 33 in total, starting at 0x2e/,
+    );
     server.process.kill('SIGTERM');
     await server.ended;
   });
