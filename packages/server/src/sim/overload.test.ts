@@ -110,6 +110,23 @@ describe('followers that are low on memory or disk', () => {
     assert.equal(rewrite(), ErrorCode.SYSTEMERROR);
   });
 
+  it('keep the space for a snapshot of a burst, if the leader is low', () => {
+    const drill = new RoomDrill();
+    const [leader, [first = 0]] = [drill.leader(), drill.followers];
+    const codes: (number | null)[] = [];
+    const client = drill.client([leader], ({ code }) => codes.push(code));
+    // Beyond the reserve of 1 MiB, the follower has room for 8 znodes and their snapshot.
+    drill.setFree(leader, 2.99, 20);
+    drill.setFree(first, 1.8, 20);
+    // Nothing commits during the burst, so no report of the follower can stop it.
+    for (const sid of drill.sids) drill.setSyncTime(sid, 200);
+    const data = 'x'.repeat(50_000);
+    for (let count = 0; count < 30; count++) client.submit(createRequest(`/burst${count}`, data));
+    drill.waitFor('the replies', () => codes.length === 30);
+    const acceptedCount = codes.filter((code) => code === ErrorCode.OK).length;
+    assert.ok(acceptedCount > 0 && acceptedCount <= 8, `${acceptedCount}`);
+  });
+
   it('can each block small rewrites too, if the leader is low and nothing is purged', () => {
     const drill = new RoomDrill();
     const [leader, [first = 0]] = [drill.leader(), drill.followers];

@@ -113,8 +113,9 @@ export function lackFor(facts: DiskFacts, bytes: number, purpose: SnapshotPurpos
     purge: deletionBytes + (hasLocks ? reserve / 3 : lastBytes),
     repair: Math.min(reserve / 4, 8 * LOG_SPARE_BYTES),
   };
-  // If no purge follows, the space kept for a snapshot belongs to one from the leader.
-  const keptBytes = purpose === 'regular' && facts.retainCount === 0 ? bytes : 0;
+  // If no purge follows, the space kept for a snapshot belongs to one from the leader, and half of
+  // the room beyond it to the writes in flight.
+  const keptBytes = purpose === 'regular' && facts.retainCount === 0 ? 2 * bytes : 0;
   const neededBytes = bytes + keptBytes + spareBytes[facts.isShared ? purpose : 'repair'];
   const freeBytes = Math.max(0, facts.snap.freeBytes);
   if (freeBytes >= neededBytes) return null;

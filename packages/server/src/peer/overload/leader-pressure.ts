@@ -76,6 +76,7 @@ export class LeaderPressure {
     // Disks of equal size differ in free space, depending on each member's snapshots and purges.
     if ((refusals & Demand.GROWING) !== 0 || disk.level > Level.AMPLE) this.#shortMs = ledger.nowMs;
     const areAllShort = ledger.nowMs <= this.#shortMs + (disk.retainCount > 0 ? REPEAT_MS : 0);
+    if (areAllShort) costMax = Math.min(costMax, ...followers.map(this.#costMaxOf));
     for (const { headroom } of followers) {
       if (areAllShort) refusals |= headroom.refusals & UPDATES;
       if ((headroom.refusals & OUT_OF_MEMORY) !== 0) refusals |= Demand.GROWING;
@@ -115,12 +116,12 @@ export class LeaderPressure {
     log('warn', `The leader's disk is full, but its followers have space. ${outcome}`);
   }
 
+  readonly #costMaxOf = (one: LearnerHandler): number => this.#costsMax.get(one) ?? Infinity;
+
   /** The highest cost that a quorum can take. */
   #quorumCostMax(followers: readonly LearnerHandler[]): number {
-    const costOf = (handler: LearnerHandler): number =>
-      this.#costsMax.get(handler) ?? Number.POSITIVE_INFINITY;
-    const reachable = [Number.POSITIVE_INFINITY, ...followers.map(costOf)].filter((cost) =>
-      this.#isQuorum(followers.filter((follower) => costOf(follower) >= cost)),
+    const reachable = [Number.POSITIVE_INFINITY, ...followers.map(this.#costMaxOf)].filter((cost) =>
+      this.#isQuorum(followers.filter((follower) => this.#costMaxOf(follower) >= cost)),
     );
     return Math.max(...reachable);
   }

@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import { CreateMode, OpCode } from '@zabra/protocol';
 import { RESERVE_EPHEMERALS } from '../../ops/base/tuning.ts';
 import { capacityOf } from './budget.ts';
-import { type DiskFacts, type DiskVerdict, judgeDisk } from './disk-policy.ts';
+import { type DiskFacts, type DiskVerdict, judgeDisk, lackFor } from './disk-policy.ts';
 import {
   children,
   create,
@@ -21,7 +21,6 @@ import {
   set,
   versioned,
 } from './overload-fixture.test-kit.ts';
-import { lackFor } from './disk-policy.ts';
 import { Level } from './pressure.ts';
 
 /** The levels of a 50 GiB disk with a tree of 1 GiB, as its free space changes. */
@@ -138,9 +137,9 @@ describe('a full disk', () => {
     const fixture = new OverloadFixture();
     const { disk } = fixture.server.overload;
     fixture.setFree(200 * MIB);
-    assert.equal(disk.whyNoSnapshot(30 * MIB, 'regular'), null);
-    // Without autopurge, a second one must still fit.
-    assert.match(disk.whyNoSnapshot(50 * MIB, 'regular') ?? '', /needs 228 MiB in dataDir/);
+    assert.equal(disk.whyNoSnapshot(20 * MIB, 'regular'), null);
+    // Without autopurge, one from the leader must still fit, and so must the writes in flight.
+    assert.match(disk.whyNoSnapshot(30 * MIB, 'regular') ?? '', /needs 218 MiB in dataDir/);
     assert.equal(disk.whyNoSnapshot(100 * MIB, 'repair'), null);
     const facts = { ...disk.facts, deletionBytes: 160 * MIB, retainCount: 3 };
     assert.match(lackFor(facts, 50 * MIB, 'regular') ?? '', /needs 338 MiB/);

@@ -76,7 +76,9 @@ export class Overload {
   /** The cost of the writes that may still be in flight: the room, and part of the reserve. */
   get slackBytes(): number {
     const { ledger, disk } = this;
-    const ofDisk = disk.verdict.roomBytes + disk.reserveBytes / 4;
+    // New data takes space in the log and in each snapshot for which space is kept. Without
+    // autopurge there is only one, but half of the room is for a regular snapshot (`lackFor`).
+    const ofDisk = (disk.verdict.roomBytes + disk.reserveBytes / 4) / (1 + Tuning.KEPT_SNAPSHOTS);
     return Math.max(0, Math.min(ofDisk, ledger.roomBytes + ledger.caps.reserveBytes / 4));
   }
 

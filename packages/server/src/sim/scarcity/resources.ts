@@ -48,6 +48,14 @@ export class Resources {
     expectThat(usedBytes <= diskBytes, DISK, () => `server ${sid}: ${usedBytes} of ${diskBytes}`);
   }
 
+  /** A member that deletes no files must always have space for a snapshot from the leader. */
+  checkRejoining({ sid, disk, machine }: SimServer<Peer>): void {
+    const freeBytes = this.#scarcity.diskBytes - disk.usedBytes;
+    const { snapshotBytes } = (machine as Peer).state.database;
+    const describe = () => `server ${sid}: a snapshot needs ${snapshotBytes} of ${freeBytes}`;
+    expectThat(snapshotBytes <= freeBytes, DISK, describe);
+  }
+
   onTurnEnd(server: SimServer<Peer>): void {
     const { database } = (server.machine as Peer).state;
     const lists = new Set<Uint8Array>();

@@ -36,6 +36,7 @@ export interface ScarcityResult {
 class Siege {
   readonly #stage: Stage;
   readonly #scarcity: Scarcity;
+  readonly #resources: Resources;
   readonly #refused = new Set<string>();
   readonly #crowd: RawClient[] = [];
   /** The members that have left to replace their log, and so have disconnected their clients. */
@@ -48,6 +49,7 @@ class Siege {
     this.#stage = stage;
     this.#scarcity = scarcity;
     const resources = new Resources(stage.clock, scarcity);
+    this.#resources = resources;
     stage.ensemble.listener = {
       onStarted: (server) => resources.onStarted(server),
       onTurnEnd: (server) => resources.onTurnEnd(server),
@@ -83,16 +85,19 @@ class Siege {
     for (const { id, sid, disconnectCount } of stage.residents) {
       expectThat(disconnectCount === 0 || this.#fetchers.has(sid), PAYS, `client ${id}`);
     }
+    if (this.#isLogKept && voterCount > 1) {
+      for (let sid = 1; sid <= voterCount; sid++) this.#resources.checkRejoining(stage.server(sid));
+    }
     if (stage.prng.chance(1, 2)) this.#restart();
     janitor.deleteAll();
     for (const client of this.#crowd) client.hangUp();
-    // Without autopurge, only the operator frees a full disk.
-    const isLogKept = stage.plan.autopurgeIntervalMs === 0 && this.#isDiskSmall;
-    if (!isLogKept) janitor.grow(messageBytes / 4);
+    if (!this.#isLogKept) janitor.grow(messageBytes / 4);
   }
 
-  get #isDiskSmall(): boolean {
-    return this.#scarcity.diskBytes < this.#scarcity.memoryBytes;
+  /** Without autopurge, only the operator frees a small disk. */
+  get #isLogKept(): boolean {
+    const { diskBytes, memoryBytes } = this.#scarcity;
+    return this.#stage.plan.autopurgeIntervalMs === 0 && diskBytes < memoryBytes;
   }
 
   #unleash(): void {
