@@ -153,13 +153,22 @@ it('takes a double-click or a double key press as one confirmation', async () =>
   const page = await open('/tree/twice');
   const button = (name: RegExp) => page.getByRole('dialog').getByRole('button', { name });
   await press(page, 'Delete');
-  await button(/^Delete 2 znodes/).waitFor();
+  await button(/^Delete 2 znodes/).click({ trial: true });
   await zk.create('/twice/b');
+  // The page's clock stands still, so that a slow machine still counts as a quick visitor.
+  await page.clock.install({ time: 0 });
+  await page.clock.pauseAt(3_600_000);
   await button(/^Delete 2 znodes/).click();
-  // The second click comes as soon as the button is back, and a key press follows it.
+  await waitFor('the new count', 30_000, async () => {
+    await page.clock.runFor(20);
+    return button(/^Delete 3 znodes/).isVisible();
+  });
+  // The second click comes soon after the button is back, and a key press follows it.
+  await page.clock.runFor(100);
   await button(/^Delete 3 znodes/).dispatchEvent('click', { detail: 2 });
   await button(/^Delete 3 znodes/).press('Enter');
   await button(/^Cancel/).dispatchEvent('click', { detail: 2 });
+  await page.clock.resume();
   await button(/^Delete 3 znodes/).click({ trial: true });
   await zk.sync();
   assert.equal((await zk.getChildren('/twice')).children.length, 2);
