@@ -47,6 +47,7 @@ export class SimEnsemble {
   constructor(net: SimNet, plan: Plan, prng: Prng, trace: Trace) {
     this.net = net;
     this.checkers = new Checkers(formatEnsembleText(ensembleOf(plan)), plan.localSessions);
+    this.checkers.ledger.model.messageBytesMax = plan.settings.juteMaxBufferBytes ?? Infinity;
     this.checkers.durability.hasUndeclared = plan.undeclared.length > 0;
     this.checkers.clientWire.undeclared = plan.undeclared;
     this.#undeclared = plan.undeclared;

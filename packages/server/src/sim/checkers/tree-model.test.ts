@@ -77,6 +77,19 @@ describe('TreeModel', () => {
     );
   });
 
+  it('lets a closeSession omit paths only if they would make it too long', () => {
+    const path = '/'.padEnd(500, 'a');
+    const close = (messageBytesMax: number, paths: string[]): TreeModel => {
+      const model = modelOf(SESSION, { ...CREATE_A, path, isEphemeral: true });
+      model.messageBytesMax = messageBytesMax;
+      model.apply(makeTxn({ zxid: 3, type: OpCode.closeSession, paths }));
+      return model;
+    };
+    assert.equal(close(500, []).get(path), null);
+    assert.throws(() => close(1000, []), Violation);
+    assert.throws(() => close(500, ['/zookeeper/quota']), Violation);
+  });
+
   const impossible: readonly [string, RegExp, readonly TxnSketch[]][] = [
     ['a create below nothing', /needs "\/x"/, [{ ...CREATE_A, path: '/x/y' }]],
     ['a create of what is there', /which exists/, [CREATE_A, { ...CREATE_A, zxid: 3, value: 2 }]],

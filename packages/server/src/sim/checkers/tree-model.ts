@@ -41,6 +41,8 @@ export class TreeModel {
   digest = 0;
   /** The leader of this epoch has diverged, so its digests are wrong; -1: none has. */
   divergedEpoch = -1;
+  /** `jute.maxbuffer`. A closeSession that would be longer may list only some of its paths. */
+  messageBytesMax = Number.POSITIVE_INFINITY;
   readonly #w = new JuteWriter();
   readonly #closed = new Set<string>();
 
@@ -190,13 +192,15 @@ export class TreeModel {
     expectThat(isOpen, SESSIONS, `${zxidToHex(zxid)} ends session ${session}, which never existed`);
     this.#closed.add(session);
     const owned = [...this.ephemeralsOf(session)].sort();
-    const listed = [...paths].sort();
+    const listed = new Set(paths);
+    const omitted = owned.filter((path) => !listed.has(path));
+    const isCut = txn.bytes.length + omitted.join('').length > this.messageBytesMax;
     expectThat(
-      owned.length === listed.length && owned.every((path, index) => path === listed[index]),
+      paths.length + omitted.length === owned.length && (omitted.length === 0 || isCut),
       EPHEMERALS,
-      `${zxidToHex(zxid)} ends session ${session} with [${listed}], expected [${owned}]`,
+      () => `${zxidToHex(zxid)} ends session ${session} with [${paths}], expected [${owned}]`,
     );
-    for (const path of paths) this.#delete(path, zxid);
+    for (const path of [...paths, ...omitted]) this.#delete(path, zxid);
     this.#ephemerals.delete(session);
   }
 
