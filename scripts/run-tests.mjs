@@ -5,7 +5,7 @@
  *
  * A path is a test file, a folder, or `folder/*` for a folder without its subfolders. `--jobs` is
  * the number of processes at a time, and `--minutes` the deadline of each. Of the other files at
- * the paths after `--sample`, one in four runs, chosen by ZABRA_SAMPLE_SEED. No test is ever
+ * the paths after `--sample`, one in eight runs, chosen by ZABRA_SAMPLE_SEED. No test is ever
  * retried. The last line is `N passed, N failed`.
  */
 

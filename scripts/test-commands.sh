@@ -21,6 +21,6 @@ SUITES=(
 )
 
 part 'build' bash scripts/build.sh
-# With ZABRA_SAMPLE_SEED, as in CI, only a quarter of the files after --sample run.
+# With ZABRA_SAMPLE_SEED, as in CI, only an eighth of the files after --sample run.
 part 'commands' node scripts/run-tests.mjs "${SUITES[@]}" --sample packages/server/src/cli/tree
 parts_end

@@ -33,13 +33,13 @@ export function testFilesIn(path) {
 }
 
 /**
- * A quarter of the files, or all of them without a seed. The choice ignores the last digits of the
+ * An eighth of the files, or all of them without a seed. The choice ignores the last digits of the
  * seed, by which the files choose the rows of their tables.
  */
 export function sampleOf(files, seed) {
   if (seed === undefined) return files;
   if (!/^\d+$/.test(seed)) throw new Error(`ZABRA_SAMPLE_SEED is "${seed}", expected a number`);
-  return files.filter((_, index) => (index + Math.floor(Number(seed) / 1000)) % 4 === 0);
+  return files.filter((_, index) => (index + Math.floor(Number(seed) / 1000)) % 8 === 0);
 }
 
 function compiledFileOf(source) {

@@ -60,13 +60,13 @@ test('files that share a process are all counted', (t) => {
   assert.equal(checkoutWith(t, bodies)(0, 'test').counts, '2 passed, 1 failed');
 });
 
-test('four samples cover each file once', (t) => {
-  const names = ['a', 'b', 'c', 'd', 'e', 'never'];
+test('eight samples cover each file once', (t) => {
+  const names = [...'abcdefghi', 'never'];
   const run = checkoutWith(t, Object.fromEntries(names.map((name) => [name, testOf()])));
   const args = ['test/a.test.ts', '--sample', 'test', '--except', 'test/never.test.ts'];
-  const samples = [0, 1000, 2000, 3000].map((seed) => run(seed, ...args));
+  const samples = Array.from({ length: 8 }, (_, index) => run(1000 * index, ...args));
   assert.deepEqual(
     samples.map(({ status, ran }) => `${status} ${ran}`),
-    ['0 a,b', '0 a,e', '0 a,d', '0 a,c'],
+    [...'bihgfedc'].map((name) => `0 a,${name}`),
   );
 });
