@@ -219,14 +219,14 @@ export class Ledger {
       Math.min(ownBytes, Math.max(0, unusedBytes - Math.max(0, bytes - clientFloorBytes)));
     this.roomBytes = roomBeside(this.#lastingClientBytes);
     const spareBytes = roomBeside(clientBytes) - capacityBytes * Tuning.LOW_PART;
-    const level = levelOf(
-      this.level,
-      this.roomBytes,
-      spareBytes,
-      capacityBytes * Tuning.MARGIN_PART,
-    );
-    const deepLevel = this.roomBytes <= -reserveBytes ? Level.SPENT : Level.SCARCE;
-    this.level = this.roomBytes <= -reserveBytes / 2 ? deepLevel : level;
+    const marginBytes = capacityBytes * Tuning.MARGIN_PART;
+    this.level = levelOf(this.level, this.roomBytes, spareBytes, marginBytes);
+    this.level = this.roomBytes <= -reserveBytes ? Level.SPENT : this.levelAfter(0);
+  }
+
+  /** The level once the data has grown by `bytes`. An estimate never refuses locks. */
+  levelAfter(bytes: number): number {
+    return this.roomBytes - bytes <= -this.caps.reserveBytes / 2 ? Level.SCARCE : this.level;
   }
 
   /** What clients keep when the data grows. The evictor may take the rest. */

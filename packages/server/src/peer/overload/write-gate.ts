@@ -159,8 +159,9 @@ export class WriteGate {
   refuses(request: OpRequest, pending: PendingChanges): boolean {
     const bytes = request.end - request.start;
     const disk = this.#disk.levelAfter(this.#inFlightBytes + bytes);
+    const memory = this.#ledger.levelAfter(this.#orderedCost - this.appliedCost);
     const ofCost = this.#orderedCost > this.#costMax ? Demand.GROWING : 0;
-    const refusals = this.refusals | refusalsAt({ disk }) | ofCost;
+    const refusals = this.refusals | refusalsAt({ disk, memory }) | ofCost;
     const demand = demandOf(this.#database, request, pending);
     const isRefused = (demand & (refusals | this.rationed)) !== 0;
     if (isRefused) this.refusedCount++;

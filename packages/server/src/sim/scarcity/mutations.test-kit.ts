@@ -71,6 +71,15 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     ...SEEDS,
   },
   {
+    rule: "Containers in flight count against their half of the memory's reserve",
+    file: 'peer/overload/write-gate.js',
+    find: 'refusalsAt({ disk, memory })',
+    replace: 'refusalsAt({ disk })',
+    property: RECOVERS,
+    firstSeed: 504_775_521_784,
+    ...SEEDS,
+  },
+  {
     rule: "Containers leave a part of the disk's reserve to locks",
     file: 'peer/overload/write-gate.js',
     find: 'this.#allowance.isSpent ? Demand.LASTING : 0',
