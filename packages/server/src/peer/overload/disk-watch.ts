@@ -19,6 +19,8 @@ export class DiskWatch {
   verdict: policy.DiskVerdict = { level: Level.AMPLE, roomBytes: Infinity, lockFloorBytes: null };
   /** The bytes of all transactions so far. */
   loggedBytes = 0;
+  /** The bytes of the transactions that this server has proposed, but not yet applied. */
+  inFlightBytes = 0;
   isWritingSnapshot = false;
   /** 0 without autopurge. */
   readonly retainCount: number;
@@ -122,7 +124,7 @@ export class DiskWatch {
   }
 
   whyNoSnapshot(bytes: number, purpose: policy.SnapshotPurpose): string | null {
-    return policy.lackFor(this.facts, bytes, purpose);
+    return policy.lackFor(this.facts, bytes + this.inFlightBytes, purpose);
   }
 
   /** See `mustFetch`. If the log has hardly grown since the last time, replacing it cannot help. */

@@ -33,7 +33,6 @@ export class WriteGate {
   readonly #log: OverloadLog;
   /** Like `appliedCost`, but includes what this server has proposed. */
   #orderedCost = 0;
-  #inFlightBytes = 0;
   /** Beyond this cost, the writes in flight would use up the room. */
   #costMax = Number.POSITIVE_INFINITY;
   /** How many refused writes have passed since the disk last made progress, and when. */
@@ -78,20 +77,20 @@ export class WriteGate {
 
   onOrdered(proposal: Proposal): void {
     this.#orderedCost = Math.max(this.#orderedCost, this.appliedCost) + costOf(proposal);
-    this.#inFlightBytes += proposal.end - proposal.start;
+    this.#disk.inFlightBytes += proposal.end - proposal.start;
   }
 
   onApplied(proposal: Proposal): void {
     const bytes = proposal.end - proposal.start;
     this.appliedCost += costOf(proposal);
     this.#disk.loggedBytes += bytes;
-    this.#inFlightBytes = Math.max(0, this.#inFlightBytes - bytes);
+    this.#disk.inFlightBytes = Math.max(0, this.#disk.inFlightBytes - bytes);
   }
 
   /** A role begins, and nothing that this server proposed earlier is in flight. */
   reset(): void {
     this.#orderedCost = 0;
-    this.#inFlightBytes = 0;
+    this.#disk.inFlightBytes = 0;
     this.#costMax = Number.POSITIVE_INFINITY;
   }
 
@@ -158,7 +157,7 @@ export class WriteGate {
   /** The leader's check, which includes the writes in flight. */
   refuses(request: OpRequest, pending: PendingChanges): boolean {
     const bytes = request.end - request.start;
-    const disk = this.#disk.levelAfter(this.#inFlightBytes + bytes);
+    const disk = this.#disk.levelAfter(this.#disk.inFlightBytes + bytes);
     const memory = this.#ledger.levelAfter(this.#orderedCost - this.appliedCost);
     const ofCost = this.#orderedCost > this.#costMax ? Demand.GROWING : 0;
     const refusals = this.refusals | refusalsAt({ disk, memory }) | ofCost;

@@ -98,6 +98,15 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     ...SEEDS,
   },
   {
+    rule: 'A snapshot leaves space for the writes in flight',
+    file: 'peer/overload/disk-watch.js',
+    find: 'bytes + this.inFlightBytes',
+    replace: 'bytes',
+    property: RECOVERS,
+    firstSeed: 457_387_567_993,
+    ...SEEDS,
+  },
+  {
     rule: 'A leader whose disk falls behind a burst keeps leading',
     file: 'zab/leader/leader-broadcast.js',
     find: `this.#host.limits.queueRoomBytes())
