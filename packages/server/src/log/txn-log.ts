@@ -78,6 +78,8 @@ export class TxnLog {
   syncedZxid: number = ZXID_NONE;
   /** The size of the entries, including overhead, that are not known to be on stable storage. */
   unsyncedBytes = 0;
+  /** The size of all entries since the process started, including overhead. It never falls. */
+  appendedBytes = 0;
   /** The open file. Its zxid is ZXID_NONE if there is none. */
   #segmentName = '';
   /** The zxid of the newest existing file. */
@@ -181,6 +183,7 @@ export class TxnLog {
     this.#extend(buffer, start, end, zxid);
     this.lastLoggedZxid = zxid;
     this.unsyncedBytes += end - start;
+    this.appendedBytes += end - start;
     if (this.#trigger.onAppend(this.fileBytes, end - start)) this.onSnapshotDue();
     return { zxid, buffer, start: start + ENTRY_HEAD_BYTES, end: end - 1 };
   }

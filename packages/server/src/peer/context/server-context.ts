@@ -83,9 +83,6 @@ export class ServerContext {
     const options = { ...stateOptions(config, seed.seed), newSlab: seed.newSlab };
     this.state = new ReplicatedState(options, seed.hashes);
     this.state.database.events.onFired = (type) => this.stats.onWatchFired(type);
-    const log = (level: LogLevel, message: string) => this.log(level, 'Headroom', message);
-    const { state, stats } = this;
-    this.overload = new Overload({ state, config, reader: seed.disk, stats, log });
     this.reader = seed.disk;
     this.hashes = seed.hashes;
     this.prng = new Prng(seed.seed);
@@ -100,6 +97,9 @@ export class ServerContext {
       (level, source, message) => this.log(level, source, message),
       this.prng.fork(),
     );
+    const log = (level: LogLevel, message: string) => this.log(level, 'Headroom', message);
+    const { state, stats, reader, disk } = this;
+    this.overload = new Overload({ state, config, txnLog: disk.txnLog, reader, stats, log });
     // The start of an epoch is not a transaction, so log replay never visits that zxid.
     const isTxn = (): boolean =>
       counterOf(this.state.lastProcessedZxid) > 0 && this.state.lastProcessedZxid > 0;

@@ -14,17 +14,15 @@ import { Level } from './pressure.ts';
 const ENDLESS = { freeBytes: Number.POSITIVE_INFINITY, sizeBytes: Number.POSITIVE_INFINITY };
 
 type Sizes = Pick<Database, 'snapshotBytes' | 'deletionBytes'>;
+export type LogSize = { readonly appendedBytes: number };
 
 export class DiskWatch {
   verdict: policy.DiskVerdict = { level: Level.AMPLE, roomBytes: Infinity, lockFloorBytes: null };
-  /** The bytes of all transactions so far. */
-  loggedBytes = 0;
-  /** The bytes of the transactions that this server has proposed, but not yet applied. */
-  inFlightBytes = 0;
   isWritingSnapshot = false;
   /** 0 without autopurge. */
   readonly retainCount: number;
   readonly #sizes: Sizes;
+  readonly #log: LogSize;
   readonly #reader: DiskReader;
   #spaces: policy.DiskSpaces = { log: ENDLESS, snap: ENDLESS, isShared: true };
   /** The parts of `loggedBytes` that the last report and the verdict include. */
@@ -41,10 +39,16 @@ export class DiskWatch {
   /** When the series may next be considered. */
   #next = { atMs: 0, loggedBytes: 0 };
 
-  constructor(sizes: Sizes, reader: DiskReader, retainCount: number) {
+  constructor(sizes: Sizes, log: LogSize, reader: DiskReader, retainCount: number) {
     this.#sizes = sizes;
+    this.#log = log;
     this.#reader = reader;
     this.retainCount = retainCount;
+  }
+
+  /** A transaction takes its space when it is appended, on any member, even if it never commits. */
+  get loggedBytes(): number {
+    return this.#log.appendedBytes;
   }
 
   get level(): number {
@@ -124,7 +128,7 @@ export class DiskWatch {
   }
 
   whyNoSnapshot(bytes: number, purpose: policy.SnapshotPurpose): string | null {
-    return policy.lackFor(this.facts, bytes + this.inFlightBytes, purpose);
+    return policy.lackFor(this.facts, bytes, purpose);
   }
 
   /** See `mustFetch`. If the log has hardly grown since the last time, replacing it cannot help. */

@@ -226,7 +226,8 @@ export class Ledger {
 
   /** The level once the data has grown by `bytes`. An estimate never refuses locks. */
   levelAfter(bytes: number): number {
-    return this.roomBytes - bytes <= -this.caps.reserveBytes / 2 ? Level.SCARCE : this.level;
+    const isScarce = this.roomBytes - bytes <= -this.caps.reserveBytes / 2;
+    return isScarce ? Math.max(this.level, Level.SCARCE) : this.level;
   }
 
   /** What clients keep when the data grows. The evictor may take the rest. */

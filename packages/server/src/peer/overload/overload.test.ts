@@ -110,6 +110,24 @@ describe('a full disk', () => {
     assert.deepEqual([0, 200, 200, 0].map(levelWith), [LOW, TIGHT, TIGHT, LOW]);
   });
 
+  it('charges an uncommitted transaction once, and only to the disk of the log', () => {
+    for (const isShared of [true, false]) {
+      const { disk: storage, overload } = new OverloadFixture().server;
+      const { disk } = overload;
+      const space = { freeBytes: 200 * MIB, sizeBytes: 50 * GIB };
+      disk.onSpaces({ log: space, snap: space, isShared }, 0);
+      // As on a follower, which logs what it has not proposed.
+      storage.txnLog.append(storage.lastLoggedZxid + 1, new Uint8Array(6 * MIB), 0, 6 * MIB);
+      const leftBytes = space.freeBytes - storage.unsyncedBytes;
+      const expected = [leftBytes, isShared ? leftBytes : space.freeBytes];
+      assert.deepEqual([disk.facts.log.freeBytes, disk.facts.snap.freeBytes], expected);
+      disk.onSpaces({ log: space, snap: space, isShared }, storage.unsyncedBytes);
+      assert.deepEqual([disk.facts.log.freeBytes, disk.facts.snap.freeBytes], expected);
+      assert.equal(disk.whyNoSnapshot(21 * MIB, 'regular'), null);
+      assert.equal(disk.whyNoSnapshot(23 * MIB, 'regular') !== null, isShared);
+    }
+  });
+
   it('counts earlier writes in flight when it checks a write', () => {
     const shrinking = multi(set('/large', 0), create('/other', 1500));
     const pairs = [

@@ -10,7 +10,7 @@ import * as Tuning from '../../ops/base/tuning.ts';
 import type { PeerConfig } from '../api/peer-config.ts';
 import { isLoopback } from './allowance.ts';
 import { describeDisk } from './disk-policy.ts';
-import { DiskWatch } from './disk-watch.ts';
+import { DiskWatch, type LogSize } from './disk-watch.ts';
 import { type EvictionStats, Evictor } from './evictor.ts';
 import { Ledger } from './ledger.ts';
 import * as pressure from './pressure.ts';
@@ -31,6 +31,7 @@ type OverloadConfig = Pick<
 export interface OverloadParts {
   readonly state: ReplicatedState;
   readonly config: OverloadConfig;
+  readonly txnLog: LogSize;
   readonly reader: DiskReader;
   readonly stats: EvictionStats;
   readonly log: pressure.OverloadLog;
@@ -54,7 +55,7 @@ export class Overload {
   /** The estimate for the watches that were admitted since the last measurement. */
   #newWatchBytes = 0;
 
-  constructor({ state, config, reader, stats, log }: OverloadParts) {
+  constructor({ state, config, txnLog, reader, stats, log }: OverloadParts) {
     const { database } = state;
     const retainCount = config.autopurgeIntervalMs > 0 ? config.autopurgeRetainCount : 0;
     this.#database = database;
@@ -62,7 +63,7 @@ export class Overload {
     this.log = log;
     this.ledger = new Ledger(database, config.juteMaxBufferBytes);
     this.evictor = new Evictor(this.ledger, stats, log);
-    this.disk = new DiskWatch(database, reader, retainCount);
+    this.disk = new DiskWatch(database, txnLog, reader, retainCount);
     this.writes = new WriteGate(state, this.ledger, this.disk, log);
     database.admitsWatches = (...watches) => this.#admitsWatches(...watches);
     database.admitsBuffer = (bytes, isList) => this.#admitsBuffer(bytes, isList);

@@ -77,20 +77,15 @@ export class WriteGate {
 
   onOrdered(proposal: Proposal): void {
     this.#orderedCost = Math.max(this.#orderedCost, this.appliedCost) + costOf(proposal);
-    this.#disk.inFlightBytes += proposal.end - proposal.start;
   }
 
   onApplied(proposal: Proposal): void {
-    const bytes = proposal.end - proposal.start;
     this.appliedCost += costOf(proposal);
-    this.#disk.loggedBytes += bytes;
-    this.#disk.inFlightBytes = Math.max(0, this.#disk.inFlightBytes - bytes);
   }
 
   /** A role begins, and nothing that this server proposed earlier is in flight. */
   reset(): void {
     this.#orderedCost = 0;
-    this.#disk.inFlightBytes = 0;
     this.#costMax = Number.POSITIVE_INFINITY;
   }
 
@@ -157,7 +152,7 @@ export class WriteGate {
   /** The leader's check, which includes the writes in flight. */
   refuses(request: OpRequest, pending: PendingChanges): boolean {
     const bytes = request.end - request.start;
-    const disk = this.#disk.levelAfter(this.#disk.inFlightBytes + bytes);
+    const disk = this.#disk.levelAfter(bytes);
     const memory = this.#ledger.levelAfter(this.#orderedCost - this.appliedCost);
     const ofCost = this.#orderedCost > this.#costMax ? Demand.GROWING : 0;
     const refusals = this.refusals | refusalsAt({ disk, memory }) | ofCost;

@@ -98,10 +98,10 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     ...SEEDS,
   },
   {
-    rule: 'A snapshot leaves space for the writes in flight',
+    rule: 'A transaction takes its space before it is written',
     file: 'peer/overload/disk-watch.js',
-    find: 'bytes + this.inFlightBytes',
-    replace: 'bytes',
+    find: 'return this.#log.appendedBytes;',
+    replace: 'return this.#log.appendedBytes - this.#log.unsyncedBytes;',
     property: RECOVERS,
     firstSeed: 457_387_567_993,
     ...SEEDS,
