@@ -8,6 +8,7 @@
  *     --rounds N (5)  --seconds S (2)   number of slices per system, and their length
  *     --warm-up S (8)                   seconds of unmeasured load on each system
  *     --only PATTERN                    only matching workloads, such as "1 x 1.*servers: 3"
+ *     --peer RELEASE                    compares only with an earlier release, such as zabra-0.3.0
  *     --sync-ms MS                      adds a delay to each sync of every server; needs `cc`
  *     --round-trip-ms MS                delays the links between members; needs `cc`. One writer
  *                                       is then also measured on etcd, if that is installed
@@ -26,13 +27,14 @@ import { ROOT as CHECKOUT } from '../test/integration/process/server-process.ts'
 import { type Conditions, makeTls, slowSyncs } from './conditions.ts';
 import { Distance } from './distance.ts';
 import { EtcdSide, etcdVersion } from './etcd-side.ts';
-import { javaVersion, median, numberOf } from './figures.ts';
+import { median, numberOf } from './figures.ts';
 import { type Ratios, verdictsOf } from './guard.ts';
 import { LimitProcesses } from './limit-process.ts';
+import { APACHE, peerOf } from './peer.ts';
 import { type BenchShape, FULL_SHAPES, QUICK_SHAPES } from './shapes.ts';
 import { Side, type Slice } from './side.ts';
 
-type SideName = 'zabra' | 'apache' | 'limit' | 'etcd';
+type SideName = 'zabra' | 'apache' | 'limit' | 'etcd' | 'release';
 
 /** Each system's results for one workload. `limit.ts` does not run read workloads. */
 interface Comparison {
@@ -49,6 +51,7 @@ const { values } = parseArgs({
     seconds: { type: 'string' },
     'warm-up': { type: 'string' },
     only: { type: 'string', default: '' },
+    peer: { type: 'string', default: APACHE },
     'sync-ms': { type: 'string', default: '0' },
     'round-trip-ms': { type: 'string', default: '0' },
     tls: { type: 'boolean', default: false },
@@ -56,6 +59,10 @@ const { values } = parseArgs({
   },
 });
 const isGuard = values.guard || values.keep;
+const peer = peerOf(values.peer);
+if (isGuard && peer.kind !== APACHE) {
+  throw new Error('Cannot combine --peer with --guard or --keep, whose baseline is Apache');
+}
 /** The medians of fewer rounds are too noisy for the guard. */
 const roundCount = numberOf('--rounds', values.rounds ?? '5', isGuard ? 5 : 1);
 const sliceSeconds = numberOf('--seconds', values.seconds ?? (isGuard ? '1.5' : '2'), 0.1);
@@ -74,6 +81,7 @@ const etcd = roundTripMs > 0 && syncMs === 0 && !values.tls ? etcdVersion() : nu
 const KEPT = join(CHECKOUT, 'bench/ratios.json');
 
 function sidesOf({ payloadBytes, connections }: BenchShape): SideName[] {
+  if (peer.kind !== APACHE) return ['zabra', 'release'];
   const names: SideName[] = ['zabra', 'apache'];
   // `limit.ts` has neither TLS nor distance. The guard omits it, as that ratio depends on the disk.
   if (payloadBytes > 0 && !isGuard && !values.tls && roundTripMs === 0) names.push('limit');
@@ -84,7 +92,7 @@ function sidesOf({ payloadBytes, connections }: BenchShape): SideName[] {
 async function startSide(name: SideName, servers: number): Promise<Side | EtcdSide> {
   if (name === 'etcd') return await EtcdSide.start(conditions.distance as Distance);
   if (name === 'limit') return Side.of(await LimitProcesses.start(servers, conditions.environment));
-  return await Side.start(name === 'zabra' ? name : 'apache-3.9.5', servers, conditions);
+  return await Side.start(name === 'zabra' ? name : peer.kind, servers, conditions);
 }
 
 /** Measures `count` more slices of each system, alternating between the systems. */
@@ -156,7 +164,7 @@ function tableOf(comparisons: readonly Comparison[]): string {
         name,
         middle('perSecond').toFixed(0),
         isOurs ? '' : median(ratiosTo(name, comparison)).toFixed(2),
-        isOurs ? '' : String(name === 'etcd' ? '' : (shape.wanted[name] ?? '')),
+        name === 'apache' || name === 'limit' ? String(shape.wanted[name] ?? '') : '',
         middle('p50Ms').toFixed(2),
         middle('p99Ms').toFixed(2),
         middle('processorUs').toFixed(1),
@@ -208,9 +216,9 @@ async function main(): Promise<void> {
   // Results vary more between server starts than between slices, so the guard restarts each round.
   const [starts, count] = isGuard ? [roundCount, 1] : [1, roundCount];
   for (let start = 0; start < starts; start++) await measureAll(comparisons, count);
-  const machine = `${javaVersion()}, Node ${process.version}, ${cpus().length} cores`;
+  const machine = `${peer.title()}, Node ${process.version}, ${cpus().length} cores`;
   const about =
-    `Apache ZooKeeper 3.9.5 on ${machine} shared by servers and load generator, fsync on, ` +
+    `${machine} shared by servers and load generator, fsync on, ` +
     `medians of ${roundCount} alternating slices of ${sliceSeconds} s after ${warmUpSeconds} s ` +
     `of warm-up each. Delay of each sync: ${syncMs} ms. TLS: ${values.tls ? 'on' : 'off'}. ` +
     `Added round trip between members: ${roundTripMs} ms. etcd: ${etcd ?? 'not measured'}.\n`;

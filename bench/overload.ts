@@ -4,6 +4,7 @@
  * hold an election or lose a session or a connection; a missed latency goal is only reported.
  *
  *   npm run bench:overload -- --only SCENARIO --rounds N (5, or 21 for reconnects) --seconds S (3)
+ *     --peer RELEASE    compares with an earlier release, such as zabra-0.3.0, instead of Apache
  */
 
 import { type ChildProcess, fork } from 'node:child_process';
@@ -13,8 +14,9 @@ import { parseArgs } from 'node:util';
 import { TestEnsemble } from '../test/integration/process/ensemble.ts';
 import { askSrvr } from '../test/integration/process/four-letter-word.ts';
 import type { ServerKind } from '../test/integration/process/server-process.ts';
-import { javaVersion, median, numberOf } from './figures.ts';
+import { median, numberOf } from './figures.ts';
 import type { Outcome } from './overload-loads.ts';
+import { APACHE, peerOf } from './peer.ts';
 import { usageOf } from './process-usage.ts';
 
 /** `goal`: the highest acceptable ratio of our p99 to Apache's. */
@@ -36,10 +38,12 @@ const PROBE_NICENESS = -20;
 const { values } = parseArgs({
   options: {
     only: { type: 'string' },
+    peer: { type: 'string', default: APACHE },
     rounds: { type: 'string' },
     seconds: { type: 'string', default: '3' },
   },
 });
+const peer = peerOf(values.peer);
 const roundMs = numberOf('seconds', values.seconds, 0.5) * 1000;
 const chosen = SCENARIOS.filter(({ name }) => values.only === undefined || name === values.only);
 if (chosen.length === 0) {
@@ -150,48 +154,49 @@ class Contender {
   }
 }
 
-function report({ name, what, goal }: Scenario, ours: Contender, apache: Contender): void {
+function report({ name, what, goal }: Scenario, ours: Contender, theirs: Contender): void {
   console.log(`${name}: ${what}`);
   const both = (key: keyof Round, digits: number): string =>
-    [ours, apache]
+    [ours, theirs]
       .map((side) => median(side.rounds.map((round) => round[key])).toFixed(digits))
       .join(' against ');
   for (const [label, key] of [
     ['read ', 'readP99Ms'],
     ['write', 'writeP99Ms'],
   ] as const) {
-    const pairs = ours.rounds.slice(0, apache.rounds.length);
-    const ratios = pairs.map((round, index) => round[key] / (apache.rounds[index] as Round)[key]);
+    const pairs = ours.rounds.slice(0, theirs.rounds.length);
+    const ratios = pairs.map((round, index) => round[key] / (theirs.rounds[index] as Round)[key]);
     if (ratios.length === 0) continue;
     const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
-    const verdict = `goal ${goal} ${median(ratios) <= goal ? 'met' : 'MISSED'}`;
-    const ratio = `${median(ratios).toFixed(2)} of Apache's (${range})`;
-    console.log(`  ${label} p99  ${ratio}, ${both(key, 1)} ms, ${verdict}`);
+    const verdict =
+      peer.kind === APACHE ? `, goal ${goal} ${median(ratios) <= goal ? 'met' : 'MISSED'}` : '';
+    const ratio = `${median(ratios).toFixed(2)} of the peer's (${range})`;
+    console.log(`  ${label} p99  ${ratio}, ${both(key, 1)} ms${verdict}`);
   }
   console.log(
     `  flood      ${both('floodPerSecond', 0)} per s, ${both('cpuUs', 0)} µs of CPU each`,
   );
   console.log(`  Zabra      ${ours.failure ?? 'no election, no lost session'}`);
-  console.log(`  Apache     ${apache.failure ?? 'no election, no lost session'}`);
+  console.log(`  peer       ${theirs.failure ?? 'no election, no lost session'}`);
 }
 
-console.log(`Zabra on Node ${process.versions.node} against Apache 3.9.5 on ${javaVersion()}`);
+console.log(`Zabra on Node ${process.versions.node} against ${peer.title()}`);
 for (const scenario of chosen) {
   // Reconnect ratios vary tenfold between rounds, so their median needs more rounds.
   const roundsDefault = scenario.name === 'reconnects' ? '21' : '5';
   const rounds = numberOf('rounds', values.rounds ?? roundsDefault, 1);
   const ours = await Contender.create('zabra');
-  const apache = await Contender.create('apache-3.9.5');
+  const theirs = await Contender.create(peer.kind);
   try {
     await ours.start(scenario);
-    await apache.start(scenario);
+    await theirs.start(scenario);
     for (let round = 0; round <= rounds; round++) {
-      const order = round % 2 === 0 ? [ours, apache] : [apache, ours];
+      const order = round % 2 === 0 ? [ours, theirs] : [theirs, ours];
       for (const side of order) await side.runRound(round === 0);
     }
-    report(scenario, ours, apache);
+    report(scenario, ours, theirs);
     if (ours.failure !== null) process.exitCode = 1;
   } finally {
-    await Promise.all([ours.end(), apache.end()]);
+    await Promise.all([ours.end(), theirs.end()]);
   }
 }
