@@ -4,6 +4,8 @@
 # a build and ZABRA_SAMPLE_SEED. The last line is "N passed, N failed".
 set -euo pipefail
 cd "$(dirname "$0")/.."
+# These parts download nothing, and with extra CAs every Node process starts more slowly.
+unset NODE_EXTRA_CA_CERTS
 . scripts/parts.sh
 
 seed=$ZABRA_SAMPLE_SEED

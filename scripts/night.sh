@@ -104,6 +104,7 @@ night_processes() {
   install_peers
   part 'processes' "${tests[@]}" test/integration/process test/integration/console \
     test/system/manual
+  part 'commands' bash scripts/test-commands.sh
 }
 
 night_releases() {
@@ -177,6 +178,7 @@ night_release() {
 }
 
 night_kubernetes() {
+  part 'chart on an API server' bash test/system/kubernetes/api-server.sh
   part 'image from source' bash test/system/image/from-source.sh
   part 'kubernetes' bash test/system/kubernetes/run.sh
 }

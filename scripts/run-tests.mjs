@@ -1,11 +1,12 @@
 /**
  * Runs the compiled tests of the given sources, starting them in the order given:
  *
- *   run-tests.mjs [--jobs N] [--minutes N] PATH... [--sample PATH...] [--except PATH...]
+ *   run-tests.mjs [--jobs N] [--minutes N] [--one-in N] PATH...
+ *     [--sample PATH...] [--except PATH...]
  *
  * A path is a test file, a folder, or `folder/*` for a folder without its subfolders. `--jobs` is
  * the number of processes at a time, and `--minutes` the deadline of each. Of the other files at
- * the paths after `--sample`, one in eight runs, chosen by ZABRA_SAMPLE_SEED. No test is ever
+ * the paths after `--sample`, one in N (8) runs, chosen by ZABRA_SAMPLE_SEED. No test is ever
  * retried. The last line is `N passed, N failed`.
  */
 
@@ -28,6 +29,7 @@ const { values, positionals } = parseArgs({
     // More processes than cores, because tests of sockets and files spend much time waiting.
     jobs: { type: 'string', default: String(availableParallelism() + 2) },
     minutes: { type: 'string', default: '10' },
+    'one-in': { type: 'string', default: '8' },
   },
 });
 if (positionals.length === 0) {
@@ -37,7 +39,7 @@ if (positionals.length === 0) {
 
 const always = positionals.flatMap(testFilesIn);
 const others = candidates.filter((file) => !always.includes(file) && !excepted.includes(file));
-const sample = sampleOf(others, process.env.ZABRA_SAMPLE_SEED);
+const sample = sampleOf(others, process.env.ZABRA_SAMPLE_SEED, values['one-in']);
 if (others.length > 0) console.log(`sample: ${sample.length} of ${others.length} files`);
 const sources = new Set([...always.filter((file) => !excepted.includes(file)), ...sample]);
 const { passed, failed } = await withEntryFiles([...sources], (entries) => {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs simulation seeds on all cores: simulation.sh FIRST-SEED COUNT [OPTION OF zabra sim].
+# Runs simulation seeds in parallel: simulation.sh FIRST-SEED COUNT [OPTION OF zabra sim].
 # The last line is "N passed, N failed", counting seeds. A run that does not finish fails,
 # regardless of its output.
 set -euo pipefail
@@ -10,7 +10,9 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 
 cores=$(nproc)
-shares=$((cores < count ? cores : count))
+# A process spends most of its first seeds optimizing the code, so short runs are not divided.
+hundreds=$(((count + 99) / 100))
+shares=$((cores < hundreds ? cores : hundreds))
 processes=()
 start=$first
 for ((share = 0; share < shares; share++)); do

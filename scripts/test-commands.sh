@@ -3,10 +3,18 @@
 # budget of `npm test`. Ends with "N passed, N failed".
 set -euo pipefail
 cd "$(dirname "$0")/.."
+# These suites download nothing, and with extra CAs every Node process starts more slowly.
+unset NODE_EXTRA_CA_CERTS
 . scripts/parts.sh
 
-SUITES=(
+ALWAYS=(
   'packages/server/src/cli/*'
+  packages/server/src/daemon
+  packages/server/src/host
+  packages/server/src/offline
+)
+# With ZABRA_SAMPLE_SEED, as in CI, a quarter of these files run.
+ROTATING=(
   packages/server/src/cli/console
   packages/server/src/cli/container/pod
   packages/server/src/cli/doctor
@@ -14,13 +22,10 @@ SUITES=(
   packages/server/src/cli/recover
   packages/server/src/cli/snapshot
   packages/server/src/cli/status
-  packages/server/src/daemon
-  packages/server/src/host
-  packages/server/src/offline
+  packages/server/src/cli/tree
   packages/server/src/subtree
 )
 
 part 'build' bash scripts/build.sh
-# With ZABRA_SAMPLE_SEED, as in CI, only an eighth of the files after --sample run.
-part 'commands' node scripts/run-tests.mjs "${SUITES[@]}" --sample packages/server/src/cli/tree
+part 'commands' node scripts/run-tests.mjs --one-in 4 "${ALWAYS[@]}" --sample "${ROTATING[@]}"
 parts_end

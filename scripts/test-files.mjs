@@ -17,7 +17,7 @@ const LOADER = new URL('load-tests.mjs', import.meta.url).href;
 const SHARING = [
   /^packages\/protocol\/src/,
   /^packages\/client\/src\/session/,
-  /^packages\/server\/src\/(?:log|ops|tree|zab|peer\/(?:clients|headroom)|peer)(?=\/)/,
+  /^packages\/server\/src\/(?:log|ops|sim|tree|zab|peer\/(?:clients|overload)|peer)(?=\/)/,
   /^test\/local\/tidy/,
 ];
 
@@ -33,13 +33,15 @@ export function testFilesIn(path) {
 }
 
 /**
- * An eighth of the files, or all of them without a seed. The choice ignores the last digits of the
+ * One file in `period`, or all of them without a seed. The choice ignores the last digits of the
  * seed, by which the files choose the rows of their tables.
  */
-export function sampleOf(files, seed) {
+export function sampleOf(files, seed, period) {
+  if (!/^[1-9]\d*$/.test(period)) throw new Error(`--one-in is "${period}", expected a count`);
   if (seed === undefined) return files;
   if (!/^\d+$/.test(seed)) throw new Error(`ZABRA_SAMPLE_SEED is "${seed}", expected a number`);
-  return files.filter((_, index) => (index + Math.floor(Number(seed) / 1000)) % 8 === 0);
+  const offset = Math.floor(Number(seed) / 1000);
+  return files.filter((_, index) => (index + offset) % Number(period) === 0);
 }
 
 function compiledFileOf(source) {

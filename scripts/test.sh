@@ -4,6 +4,8 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 unset NODE_TEST_CONTEXT
+# These suites download nothing, and with extra CAs every Node process starts more slowly.
+unset NODE_EXTRA_CA_CERTS
 . scripts/parts.sh
 
 # The longest come first, so that no core is idle at the end.

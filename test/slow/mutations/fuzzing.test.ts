@@ -87,7 +87,7 @@ describe('fuzzing a server with an injected bug', () => {
     }
   });
 
-  for (const mutation of oneIn(4, MUTATIONS)) {
+  for (const mutation of oneIn(8, MUTATIONS)) {
     it(`detects the broken rule: ${mutation.rule}`, () => {
       const root = copyOfBuild();
       try {

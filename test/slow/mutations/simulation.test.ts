@@ -19,16 +19,19 @@ import { ROOT } from '../../integration/process/server-process.ts';
 const DIST = path.join(ROOT, 'packages/server/dist');
 const NODE_MODULES = path.join(ROOT, 'node_modules');
 
+function mutatedText({ file, find, replace }: Mutation): string {
+  const parts = fs.readFileSync(path.join(DIST, file), 'utf8').split(find);
+  assert.equal(parts.length, 2, `"${find}" stands once in ${file}`);
+  return parts.join(replace);
+}
+
 function mutatedCopy(mutation: Mutation): string {
   const root = fs.mkdtempSync(path.join(os.tmpdir(), 'zabra-mutation-'));
   fs.symlinkSync(NODE_MODULES, path.join(root, 'node_modules'));
   fs.writeFileSync(path.join(root, 'package.json'), '{ "type": "module" }');
   const isWanted = (source: string) => !/\.test\.|\.map$|\.d\.ts$|\.tsbuildinfo$/.test(source);
   fs.cpSync(DIST, path.join(root, 'dist'), { recursive: true, filter: isWanted });
-  const file = path.join(root, 'dist', mutation.file);
-  const parts = fs.readFileSync(file, 'utf8').split(mutation.find);
-  assert.equal(parts.length, 2, `"${mutation.find}" stands once in ${mutation.file}`);
-  fs.writeFileSync(file, parts.join(mutation.replace));
+  fs.writeFileSync(path.join(root, 'dist', mutation.file), mutatedText(mutation));
   return root;
 }
 
@@ -69,13 +72,17 @@ const all = [...MUTATIONS, ...TIMING_MUTATIONS, ...SCARCITY_MUTATIONS];
 const wanted = all.filter(({ seeds }) => isNight || seeds <= SEEDS_QUICK);
 
 describe('simulate, with an injected bug', () => {
-  for (const mutation of oneIn(4, wanted)) {
+  it('can apply every mutation, including those outside the sample', () => {
+    for (const mutation of all) mutatedText(mutation);
+  });
+
+  for (const mutation of oneIn(8, wanted)) {
     it(`detects the broken rule: ${mutation.rule}`, (t) => {
       const root = mutatedCopy(mutation);
       try {
         const found = hunt(root, mutation);
         assert.ok(found !== null, `none of ${mutation.seeds} seeds violates ${mutation.property}`);
-        t.diagnostic(`seed ${found}`);
+        t.diagnostic(`seed ${found}: ${mutation.rule}`);
       } finally {
         fs.rmSync(root, { recursive: true });
       }

@@ -70,3 +70,12 @@ test('eight samples cover each file once', (t) => {
     [...'bihgfedc'].map((name) => `0 a,${name}`),
   );
 });
+
+test('--one-in sets the size of a sample, and must be a count', (t) => {
+  const run = checkoutWith(t, Object.fromEntries([...'abcd'].map((name) => [name, testOf()])));
+  const sample = (seed: number, period: string): string => {
+    const { status, ran } = run(seed, '--one-in', period, 'test/a.test.ts', '--sample', 'test');
+    return `${status} ${ran}`;
+  };
+  assert.deepEqual([sample(0, '2'), sample(1000, '2'), sample(0, '0')], ['0 a,b,d', '0 a,c', '1 ']);
+});

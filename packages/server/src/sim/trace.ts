@@ -4,6 +4,9 @@
  * cryptographic hash.
  */
 
+/** Below this size, creating a view costs more than it saves. */
+const WORDWISE_BYTES_MIN = 128;
+
 export interface TraceListener {
   onLine(atUs: number, where: string, what: string): void;
 }
@@ -31,7 +34,13 @@ export class Trace {
   /** Bytes that were sent, received or stored. */
   bytes(where: string, what: string, buffer: Uint8Array, start: number, end: number): void {
     this.#begin(where, what);
-    for (let index = start; index < end; index++) this.#mix(buffer[index] as number);
+    let index = start;
+    // Byte by byte, large values would take a tenth of the time of a scarcity run.
+    if (end - start >= WORDWISE_BYTES_MIN) {
+      const view = new DataView(buffer.buffer, buffer.byteOffset);
+      for (; index + 4 <= end; index += 4) this.#mix(view.getInt32(index, true));
+    }
+    for (; index < end; index++) this.#mix(buffer[index] as number);
     this.#mix(end - start);
     this.#listener?.onLine(this.#clock.nowUs, where, `${what} ${end - start} bytes`);
   }
