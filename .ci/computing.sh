@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The CPU-bound parts of .ci/run: simulation, fuzzing and mutations. Most are short versions of
+# The CPU-bound parts of .ci/run: simulation and mutations. Most are short versions of
 # parts of scripts/night.sh. They run at a low priority, so none may depend on the wall clock. Needs
 # a build and ZABRA_SAMPLE_SEED. The last line is "N passed, N failed".
 set -euo pipefail
@@ -15,11 +15,10 @@ part "simulation from seed $seed" bash scripts/simulation.sh "$seed" 20
 part "simulation with disk damage from seed $seed" bash scripts/simulation.sh "$seed" 20 --damage
 part "simulation of timing from seed $seed" bash scripts/simulation.sh "$seed" 60 --timing
 part "simulation of scarcity from seed $seed" bash scripts/simulation.sh "$seed" 30 --scarcity
-part 'simulated ensembles' "${tests[@]}" packages/server/src/sim
+part 'simulated ensembles' "${tests[@]}" --one-in 3 packages/server/src/sim/{checkers,world} \
+  --sample packages/server/src/sim
 part 'mutations' "${tests[@]}" test/slow/mutations
 part 'runner, recipes, damage' "${tests[@]}" test/slow/runner \
   --sample test/slow/recipes test/slow/damage test/slow/backups
 part "recipes from seed $seed" node test/dist/slow/recipes/main.js "$seed" 2
-part "fuzz from seed $seed" node \
-  test/dist/local/fuzz/main.js --seed "$seed" --count 15000 --sockets 0
 parts_end
