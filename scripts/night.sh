@@ -14,7 +14,7 @@ scarcity 5,000 simulation seeds with small limits of memory and disk
 model the model of Zab with commit on the follower, checked by Spin (root)
 network real servers in network namespaces: blips, partitions, slow links, DNS (peers, root)
 chaos three and five real servers under faults and disk damage, 20 minutes (peers)
-limits servers in control groups of 512 MiB and on small disks, filled up (peers, root)
+limits servers in control groups of 192 and 512 MiB and on small disks, filled up (peers, root)
 causes each cause of a finding five times in real servers, and ten healthy minutes (root)
 ensembles simulated ensembles with a fault at every point instead of at most eight
 mutations every mutation, including those that few seeds detect
@@ -73,6 +73,7 @@ night_chaos() {
 night_limits() {
   install_peers
   part 'memory limits' env ZABRA_LIMIT_MIB=512 "${tests[@]}" test/system/limits/memory.test.ts
+  part 'smallest memory limit' "${tests[@]}" test/system/limits/memory.test.ts
   part 'other limits' "${tests[@]}" test/system/limits --except test/system/limits/memory.test.ts
 }
 
