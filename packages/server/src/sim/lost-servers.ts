@@ -8,21 +8,22 @@ import type { Peer } from '../peer/peer.ts';
 import { type EnsembleConfig, memberOf } from '../zab/ensemble-config.ts';
 import type { SimServer } from './sim-server.ts';
 
-export function lostServers(servers: readonly SimServer<Peer>[]): SimServer<Peer>[] {
+/** `serving` has the sids in service, including those that only pause for a change of epoch. */
+export function lostServers(
+  servers: readonly SimServer<Peer>[],
+  serving: ReadonlySet<number>,
+): SimServer<Peer>[] {
   const running = servers.filter(({ isRunning }) => isRunning);
-  const found = new Set(running.filter((server) => isServing(server)));
+  const found = new Set(running.filter(({ sid }) => serving.has(sid)));
   // The iteration also visits the servers that it adds.
   for (const other of found) {
     for (const server of running) {
       // A serving server does not dial others.
-      if (knows(server, other) || (!isServing(other) && knows(other, server))) found.add(server);
+      if (knows(server, other) || (!serving.has(other.sid) && knows(other, server)))
+        found.add(server);
     }
   }
   return running.filter((server) => !found.has(server));
-}
-
-function isServing({ machine }: SimServer<Peer>): boolean {
-  return machine?.status().serving === true;
 }
 
 /** True if `server` would dial `other` at the address where it listens. */

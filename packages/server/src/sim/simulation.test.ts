@@ -53,6 +53,15 @@ describe('simulate', () => {
     assert.ok(plan.changes.everyUs > 0 && plan.hierarchy.groups.length > 0);
   });
 
+  it('helps a lost server while the others change their epoch (seed 59555226781)', () => {
+    const helped: string[] = [];
+    const onLine = (_atUs: number, where: string, what: string): void => {
+      if (where === 'simulation') helped.push(...(what.match(/(?<=^tells server )\d+/) ?? []));
+    };
+    assert.equal(simulate(59_555_226_781, { onLine }).failure, null);
+    assert.deepEqual(helped, ['3']);
+  });
+
   it('assigns no second history id if a leader did not propagate the first (seed 1660)', () => {
     const { failure, plan } = simulate(1660, null);
     assert.equal(failure, null);

@@ -55,6 +55,8 @@ const SUPERVISED_US = 100_000;
 const POLL_US = 50_000;
 /** Every server that can find the others does so within this time. */
 const LOST_US = 20_000_000;
+/** How long the operator watches who serves. A single look could fall into a change of epoch. */
+const WATCH_US = 1_000_000;
 /**
  * With observer masters, an epoch must outlast an observer's join, as real epochs do by hours,
  * because the observer starts over in each epoch. With shorter epochs it never joins (seed 701942).
@@ -261,9 +263,14 @@ class Simulation {
 
   #help(isSo: () => boolean): void {
     const untilUs = this.#clock.nowUs + LOST_US;
-    while (!isSo() && this.#clock.nowUs < untilUs) this.#run(POLL_US);
+    const serving = new Set<number>();
+    while (!isSo() && this.#clock.nowUs < untilUs) {
+      this.#run(POLL_US);
+      if (this.#clock.nowUs < untilUs - WATCH_US) continue;
+      for (const status of this.#ensemble.statuses()) if (status.serving) serving.add(status.sid);
+    }
     if (isSo()) return;
-    const lost = lostServers(this.#ensemble.servers);
+    const lost = lostServers(this.#ensemble.servers, serving);
     if (lost.length === this.#running().length) {
       throw new Violation(CONVERGENCE, this.#describe(LOST_US));
     }
