@@ -15,6 +15,7 @@ export interface BenchPeer {
 export function peerOf(kind: string): BenchPeer {
   if (kind === APACHE) return { kind, title: () => `Apache ZooKeeper 3.9.5 on ${javaVersion()}` };
   if (isRelease(kind)) return { kind, title: () => kind };
-  const kinds = [APACHE, ...RELEASES].join(', ');
+  if (kind === 'zabra') return { kind, title: () => 'the same build, as a control' };
+  const kinds = [APACHE, ...RELEASES, 'zabra'].join(', ');
   throw new Error(`Cannot measure: --peer is "${kind}", expected one of ${kinds}`);
 }
