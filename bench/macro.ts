@@ -6,9 +6,11 @@
  *   npm run bench -- --quick            reads, writes and synchronous writers, 1 and 3 servers
  *   npm run bench                       all workloads
  *     --rounds N (5)  --seconds S (2)   number of slices per system, and their length
+ *     --starts N (1)                    repeats all of that on newly started servers
  *     --warm-up S (8)                   seconds of unmeasured load on each system
  *     --only PATTERN                    only matching workloads, such as "1 x 1.*servers: 3"
- *     --peer RELEASE                    compares only with an earlier release, such as zabra-0.3.0
+ *     --peer RELEASE                    compares only with an earlier release, such as
+ *                                       zabra-0.3.0, or with the same build (zabra)
  *     --sync-ms MS                      adds a delay to each sync of every server; needs `cc`
  *     --round-trip-ms MS                delays the links between members; needs `cc`. One writer
  *                                       is then also measured on etcd, if that is installed
@@ -48,6 +50,7 @@ const { values } = parseArgs({
     guard: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
     rounds: { type: 'string' },
+    starts: { type: 'string', default: '1' },
     seconds: { type: 'string' },
     'warm-up': { type: 'string' },
     only: { type: 'string', default: '' },
@@ -65,6 +68,7 @@ if (isGuard && peer.kind !== APACHE) {
 }
 /** The medians of fewer rounds are too noisy for the guard. */
 const roundCount = numberOf('--rounds', values.rounds ?? '5', isGuard ? 5 : 1);
+const startCount = numberOf('--starts', values.starts, 1);
 const sliceSeconds = numberOf('--seconds', values.seconds ?? (isGuard ? '1.5' : '2'), 0.1);
 const warmUpSeconds = numberOf('--warm-up', values['warm-up'] ?? (isGuard ? '6' : '8'), 0);
 const syncMs = numberOf('--sync-ms', values['sync-ms'], 0);
@@ -77,7 +81,8 @@ const conditions: Conditions = {
   distance: roundTripMs > 0 ? new Distance(directory, roundTripMs) : null,
 };
 /** etcd makes its system calls directly, so a preloaded library cannot slow down its syncs. */
-const etcd = roundTripMs > 0 && syncMs === 0 && !values.tls ? etcdVersion() : null;
+const hasEtcd = peer.kind === APACHE && roundTripMs > 0 && syncMs === 0 && !values.tls;
+const etcd = hasEtcd ? etcdVersion() : null;
 const KEPT = join(CHECKOUT, 'bench/ratios.json');
 
 function sidesOf({ payloadBytes, connections }: BenchShape): SideName[] {
@@ -214,13 +219,14 @@ async function main(): Promise<void> {
     slices: new Map(sidesOf(shape).map((name) => [name, [] as Slice[]])),
   }));
   // Results vary more between server starts than between slices, so the guard restarts each round.
-  const [starts, count] = isGuard ? [roundCount, 1] : [1, roundCount];
+  const [starts, count] = isGuard ? [roundCount * startCount, 1] : [startCount, roundCount];
   for (let start = 0; start < starts; start++) await measureAll(comparisons, count);
   const machine = `${peer.title()}, Node ${process.version}, ${cpus().length} cores`;
   const about =
     `${machine} shared by servers and load generator, fsync on, ` +
-    `medians of ${roundCount} alternating slices of ${sliceSeconds} s after ${warmUpSeconds} s ` +
-    `of warm-up each. Delay of each sync: ${syncMs} ms. TLS: ${values.tls ? 'on' : 'off'}. ` +
+    `medians of ${starts * count} alternating slices of ${sliceSeconds} s. ` +
+    `Server starts: ${starts}, with ${warmUpSeconds} s of warm-up each. ` +
+    `Delay of each sync: ${syncMs} ms. TLS: ${values.tls ? 'on' : 'off'}. ` +
     `Added round trip between members: ${roundTripMs} ms. etcd: ${etcd ?? 'not measured'}.\n`;
   const text = `${about}\n${tableOf(comparisons)}`;
   process.stdout.write(text);

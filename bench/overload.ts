@@ -4,7 +4,9 @@
  * hold an election or lose a session or a connection; a missed latency goal is only reported.
  *
  *   npm run bench:overload -- --only SCENARIO --rounds N (5, or 21 for reconnects) --seconds S (3)
- *     --peer RELEASE    compares with an earlier release, such as zabra-0.3.0, instead of Apache
+ *     --starts N (1)    repeats the rounds on newly started servers
+ *     --peer RELEASE    compares with an earlier release, such as zabra-0.3.0, or with the same
+ *                       build (zabra), instead of Apache
  */
 
 import { type ChildProcess, fork } from 'node:child_process';
@@ -41,10 +43,12 @@ const { values } = parseArgs({
     peer: { type: 'string', default: APACHE },
     rounds: { type: 'string' },
     seconds: { type: 'string', default: '3' },
+    starts: { type: 'string', default: '1' },
   },
 });
 const peer = peerOf(values.peer);
 const roundMs = numberOf('seconds', values.seconds, 0.5) * 1000;
+const startCount = numberOf('starts', values.starts, 1);
 const chosen = SCENARIOS.filter(({ name }) => values.only === undefined || name === values.only);
 if (chosen.length === 0) {
   const names = SCENARIOS.map(({ name }) => name).join(', ');
@@ -58,6 +62,9 @@ interface Round {
   /** Total CPU time of the three servers, per flood operation. */
   readonly cpuUs: number;
 }
+
+/** What two systems did side by side, from their start to their end. */
+type Run = readonly [ours: Contender, theirs: Contender];
 
 function nextOutcome(child: ChildProcess): Promise<Outcome> {
   return new Promise((resolve, reject) => {
@@ -154,30 +161,57 @@ class Contender {
   }
 }
 
-function report({ name, what, goal }: Scenario, ours: Contender, theirs: Contender): void {
+async function runOnce(scenario: Scenario, rounds: number, isOursFirst: boolean): Promise<Run> {
+  const run = [await Contender.create('zabra'), await Contender.create(peer.kind)] as const;
+  const order = isOursFirst ? [...run] : [...run].reverse();
+  try {
+    for (const side of order) await side.start(scenario);
+    for (let round = 0; round <= rounds; round++) {
+      for (const side of order) await side.runRound(round === 0);
+      order.reverse();
+    }
+    return run;
+  } finally {
+    await Promise.all(run.map((side) => side.end()));
+  }
+}
+
+function ratiosOf([ours, theirs]: Run, key: keyof Round): number[] {
+  const pairs = ours.rounds.slice(0, theirs.rounds.length);
+  return pairs.map((round, index) => round[key] / (theirs.rounds[index] as Round)[key]);
+}
+
+function report({ name, what, goal }: Scenario, runs: readonly Run[]): void {
   console.log(`${name}: ${what}`);
   const both = (key: keyof Round, digits: number): string =>
-    [ours, theirs]
-      .map((side) => median(side.rounds.map((round) => round[key])).toFixed(digits))
+    ([0, 1] as const)
+      .map((side) => median(runs.flatMap((run) => run[side].rounds.map((round) => round[key]))))
+      .map((value) => value.toFixed(digits))
       .join(' against ');
   for (const [label, key] of [
     ['read ', 'readP99Ms'],
     ['write', 'writeP99Ms'],
   ] as const) {
-    const pairs = ours.rounds.slice(0, theirs.rounds.length);
-    const ratios = pairs.map((round, index) => round[key] / (theirs.rounds[index] as Round)[key]);
+    const byStart = runs.map((run) => ratiosOf(run, key)).filter(({ length }) => length > 0);
+    const ratios = byStart.flat();
     if (ratios.length === 0) continue;
-    const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
     const verdict =
       peer.kind === APACHE ? `, goal ${goal} ${median(ratios) <= goal ? 'met' : 'MISSED'}` : '';
-    const ratio = `${median(ratios).toFixed(2)} of the peer's (${range})`;
+    const starts = runs.length > 1 ? `; starts ${rangeOf(byStart.map(median))}` : '';
+    const ratio = `${median(ratios).toFixed(2)} of the peer's (${rangeOf(ratios)}${starts})`;
     console.log(`  ${label} p99  ${ratio}, ${both(key, 1)} ms${verdict}`);
   }
   console.log(
     `  flood      ${both('floodPerSecond', 0)} per s, ${both('cpuUs', 0)} µs of CPU each`,
   );
-  console.log(`  Zabra      ${ours.failure ?? 'no election, no lost session'}`);
-  console.log(`  peer       ${theirs.failure ?? 'no election, no lost session'}`);
+  const failureOf = (side: 0 | 1): string =>
+    runs.map((run) => run[side].failure).find(Boolean) ?? 'no election, no lost session';
+  console.log(`  Zabra      ${failureOf(0)}`);
+  console.log(`  peer       ${failureOf(1)}`);
+}
+
+function rangeOf(ratios: readonly number[]): string {
+  return `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
 }
 
 console.log(`Zabra on Node ${process.versions.node} against ${peer.title()}`);
@@ -185,18 +219,9 @@ for (const scenario of chosen) {
   // Reconnect ratios vary tenfold between rounds, so their median needs more rounds.
   const roundsDefault = scenario.name === 'reconnects' ? '21' : '5';
   const rounds = numberOf('rounds', values.rounds ?? roundsDefault, 1);
-  const ours = await Contender.create('zabra');
-  const theirs = await Contender.create(peer.kind);
-  try {
-    await ours.start(scenario);
-    await theirs.start(scenario);
-    for (let round = 0; round <= rounds; round++) {
-      const order = round % 2 === 0 ? [ours, theirs] : [theirs, ours];
-      for (const side of order) await side.runRound(round === 0);
-    }
-    report(scenario, ours, theirs);
-    if (ours.failure !== null) process.exitCode = 1;
-  } finally {
-    await Promise.all([ours.end(), theirs.end()]);
-  }
+  const runs: Run[] = [];
+  while (runs.length < startCount)
+    runs.push(await runOnce(scenario, rounds, runs.length % 2 === 0));
+  report(scenario, runs);
+  if (runs.some(([ours]) => ours.failure !== null)) process.exitCode = 1;
 }
