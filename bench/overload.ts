@@ -4,6 +4,7 @@
  * hold an election or lose a session or a connection; a missed latency goal is only reported.
  *
  *   npm run bench:overload -- --only SCENARIO --rounds N (5, or 21 for reconnects) --seconds S (3)
+ *     --warm-up S (9)   seconds of unmeasured load on each system, while its code is compiled
  *     --starts N (1)    repeats the rounds on newly started servers
  *     --peer RELEASE    compares with an earlier release, such as zabra-0.3.0, or with the same
  *                       build (zabra), instead of Apache
@@ -44,10 +45,12 @@ const { values } = parseArgs({
     rounds: { type: 'string' },
     seconds: { type: 'string', default: '3' },
     starts: { type: 'string', default: '1' },
+    'warm-up': { type: 'string', default: '9' },
   },
 });
 const peer = peerOf(values.peer);
 const roundMs = numberOf('seconds', values.seconds, 0.5) * 1000;
+const warmUpCount = Math.ceil((numberOf('warm-up', values['warm-up'], 0) * 1000) / roundMs);
 const startCount = numberOf('starts', values.starts, 1);
 const chosen = SCENARIOS.filter(({ name }) => values.only === undefined || name === values.only);
 if (chosen.length === 0) {
@@ -166,8 +169,8 @@ async function runOnce(scenario: Scenario, rounds: number, isOursFirst: boolean)
   const order = isOursFirst ? [...run] : [...run].reverse();
   try {
     for (const side of order) await side.start(scenario);
-    for (let round = 0; round <= rounds; round++) {
-      for (const side of order) await side.runRound(round === 0);
+    for (let round = -warmUpCount; round < rounds; round++) {
+      for (const side of order) await side.runRound(round < 0);
       order.reverse();
     }
     return run;
