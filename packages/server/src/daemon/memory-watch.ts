@@ -27,14 +27,6 @@ export function hasSpareMemory(configuredBytes: number): boolean {
   return limitOf(configuredBytes).limitBytes >= 2 ** 30;
 }
 
-function tradeMemoryForSpeed(): void {
-  // By default V8 lets a heap that does not grow accumulate about 8 MiB of garbage, including
-  // buffers. The log's buffers then cause several full collections per second on a busy follower.
-  v8.setFlagsFromString('--heap-growing-percent=200');
-  // The tree's code consists of small accessors, which exhaust V8's default budget of 920 bytes.
-  v8.setFlagsFromString('--max-inlined-bytecode-size-cumulative=3000');
-}
-
 export class MemoryWatch {
   readonly #configuredBytes: number;
   readonly #server: Watched;
@@ -51,7 +43,6 @@ export class MemoryWatch {
     this.#configuredBytes = configuredBytes;
     this.#server = server;
     this.#limit = limitOf(configuredBytes);
-    if (hasSpareMemory(configuredBytes)) tradeMemoryForSpeed();
     this.afterTurn(0);
   }
 

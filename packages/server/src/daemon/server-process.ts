@@ -40,6 +40,7 @@ import { AUDIT_SOURCE, auditServer } from '../peer/clients/audit-log.ts';
 import { Peer } from '../peer/peer.ts';
 import { SLAB_BYTES_MAX } from '../tree/slabs.ts';
 import { hasSpareMemory, MemoryWatch } from './memory-watch.ts';
+import { tradeMemoryForSpeed } from './speed-flags.ts';
 
 type Tail<T extends readonly unknown[]> = T extends readonly [unknown, ...infer R] ? R : never;
 
@@ -86,7 +87,9 @@ export class ServerProcess {
       edge.configFile === null ? null : new ConfigFiles(edge.configFile, config.sid, onStored);
     const seed = randomInt(SEED_MAX);
     const gate = new SocketGate(openFileMax(), log);
-    const reserve = hasSpareMemory(edge.memoryLimitBytes) ? new PageReserve(SLAB_BYTES_MAX) : null;
+    const isRoomy = hasSpareMemory(edge.memoryLimitBytes);
+    if (isRoomy) tradeMemoryForSpeed();
+    const reserve = isRoomy ? new PageReserve(SLAB_BYTES_MAX) : null;
     this.#peer = new Peer(
       { config, disk: this.#disk.reader, hashes: nodeHashes, seed, newSlab: reserve?.take },
       systemClock.nowMs(),

@@ -10,9 +10,10 @@
  * - KEPT_SESSION [long session]: a learner asks the new leader whether it may keep serving a
  *   client. The leader answers with REVALIDATE, and refuses if the client reconnected elsewhere.
  *
- * To refuse writes when memory or disk space runs low (ADR 33):
- * - HEADROOM [int kinds, long bytes]: a follower reports which kinds of writes it has no room for,
- *   and how many more bytes it can store. `kinds` is a bit mask, defined in `ops/demand.ts`.
+ * To refuse writes when memory or disk space runs low (ADR 49):
+ * - HEADROOM [int kinds, long bytes, long logBytes]: a follower reports which kinds of writes it
+ *   has no room for, and its `Slack`. `kinds` is a bit mask, defined in `ops/demand.ts`. Releases
+ *   before 0.4.0 omit `logBytes`, and ignore it.
  * - REFUSALS [int kinds]: the leader announces which kinds of writes it refuses.
  *
  * To check that all servers have the same data:
@@ -53,6 +54,14 @@ export const OwnPacket = {
 } as const;
 
 export type OwnPacket = (typeof OwnPacket)[keyof typeof OwnPacket];
+
+/** The cost of the writes that a follower can still store. */
+export interface Slack {
+  /** If they add data. */
+  readonly slackBytes: number;
+  /** If they only enlarge the log. */
+  readonly logSlackBytes: number;
+}
 
 const TYPES: ReadonlySet<number> = new Set(Object.values(OwnPacket));
 

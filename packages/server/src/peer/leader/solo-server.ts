@@ -70,8 +70,8 @@ export class SoloServer implements Proposer {
     if (overload.version !== this.#measuredVersion) {
       const { version, writes, ownRefusals, slackBytes } = overload;
       this.#measuredVersion = version;
-      const refusals = ownRefusals | writes.rationed;
-      writes.decide(refusals, writes.appliedCost + slackBytes, 'memory or disk is full');
+      const refusals = ownRefusals === 0 ? 0 : ownRefusals | writes.rationed;
+      writes.decide(refusals, 'memory or disk is full', writes.appliedCost + slackBytes);
     }
     this.order.tick();
   }

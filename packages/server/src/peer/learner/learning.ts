@@ -376,7 +376,7 @@ export class Learning extends RoleHost implements LearnerHost {
 
   onRefusals(refusals: number): void {
     const who = 'memory or disk is full on the leader or on too many members';
-    this.server.overload.writes.decide(refusals, Number.POSITIVE_INFINITY, who);
+    this.server.overload.writes.decide(refusals, who, Number.POSITIVE_INFINITY);
   }
 
   #serveObservers(order: LearnerSequencer, epoch: number): void {

@@ -83,6 +83,12 @@ export function judgeDisk(facts: DiskFacts, before: DiskVerdict): DiskVerdict {
   return { ...verdict, level: levelAfter(facts, verdict, 0) };
 }
 
+/** Updates must leave space for deletes, and for the snapshots that a purge or a rejoin needs. */
+export function updateBytesOf(facts: DiskFacts): number {
+  const [bytes, seriesBytes] = [facts.log.freeBytes - facts.deletionBytes, seriesBytesOf(facts)];
+  return facts.isShared && bytes >= seriesBytes ? bytes - seriesBytes : bytes;
+}
+
 /** The level once the log has grown by `logBytes`. */
 export function levelAfter(facts: DiskFacts, verdict: DiskVerdict, logBytes: number): number {
   if (verdict.level < Level.FULL && logBytes <= verdict.roomBytes) return verdict.level;
@@ -92,10 +98,7 @@ export function levelAfter(facts: DiskFacts, verdict: DiskVerdict, logBytes: num
   if (freeBytes < reserve / 16) return Level.SPENT;
   const isAboveFloor = freeBytes > (verdict.lockFloorBytes ?? Number.POSITIVE_INFINITY);
   if (freeBytes - (isAboveFloor ? 0 : deletionBytes) < reserve / 4) return Level.CRITICAL;
-  // Updates must leave space for the snapshots that a purge, or a return to the ensemble, needs.
-  const seriesBytes = seriesBytesOf(facts);
-  const fits = isShared && log.freeBytes - deletionBytes >= seriesBytes;
-  const leftBytes = freeBytes - deletionBytes - (fits ? seriesBytes : 0);
+  const leftBytes = updateBytesOf(facts) - logBytes;
   if (leftBytes < reserve / 2) return Level.SCARCE;
   const isPurging = retainCount > 0 && isShared;
   return isPurging || leftBytes < reserve ? Level.TIGHT : Level.FULL;

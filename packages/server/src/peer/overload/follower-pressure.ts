@@ -8,15 +8,16 @@
 
 import { Demand, OUT_OF_MEMORY } from '../../ops/demand.ts';
 import { MEASURE_MS, MEASURE_PART, READ_BYTES } from '../../ops/base/tuning.ts';
+import type { Slack } from '../../zab/own-packets.ts';
 import type { Overload } from './overload.ts';
-import { Level } from './pressure.ts';
+import { Level, UPDATES } from './pressure.ts';
 
 export class FollowerPressure {
   /** Null unless the leader takes reports from this member. */
-  send: ((refusals: number, slackBytes: number) => void) | null = null;
+  send: ((refusals: number, slack: Slack) => void) | null = null;
   readonly #own: Overload;
   #version = -1;
-  #told = { refusals: 0, slackBytes: Number.POSITIVE_INFINITY, atCost: 0 };
+  #told = { refusals: 0, slackBytes: Infinity, logSlackBytes: Infinity, atCost: 0 };
   /** When the ensemble began to accept updates that this member's disk cannot afford. */
   #unheeded: { readonly ms: number; readonly loggedBytes: number } | null = null;
 
@@ -39,21 +40,22 @@ export class FollowerPressure {
   }
 
   #report(): void {
-    const { ownRefusals, slackBytes, writes, ledger } = this.#own;
+    const { ownRefusals, slackBytes, logSlackBytes, writes, ledger } = this.#own;
     if (this.send === null || slackBytes === Number.POSITIVE_INFINITY) return;
     const refusals = ownRefusals | (ledger.level >= Level.FULL ? OUT_OF_MEMORY : 0);
     const told = this.#told;
-    const errorBytes = Math.abs(told.slackBytes - (writes.appliedCost - told.atCost) - slackBytes);
-    const isStale = errorBytes > Math.max(READ_BYTES, slackBytes * MEASURE_PART);
-    if (refusals === told.refusals && !isStale) return;
-    this.#told = { refusals, slackBytes, atCost: writes.appliedCost };
-    this.send(refusals, Math.floor(slackBytes));
+    const isStale = (slack: keyof Slack): boolean =>
+      Math.abs(told[slack] - (writes.appliedCost - told.atCost) - this.#own[slack]) >
+      Math.max(READ_BYTES, this.#own[slack] * MEASURE_PART);
+    if (refusals === told.refusals && !isStale('slackBytes') && !isStale('logSlackBytes')) return;
+    this.#told = { refusals, slackBytes, logSlackBytes, atCost: writes.appliedCost };
+    this.send(refusals, this.#told);
   }
 
   #isOverrun(): boolean {
     const { disk, writes, ledger, ownRefusals } = this.#own;
     const unheeded = ownRefusals & ~writes.refusals;
-    if ((unheeded & (Demand.BULKY | Demand.NEUTRAL)) === 0) {
+    if ((unheeded & UPDATES) === 0) {
       this.#unheeded = null;
       return false;
     }

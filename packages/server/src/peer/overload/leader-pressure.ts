@@ -10,12 +10,10 @@
 import { Demand, OUT_OF_MEMORY } from '../../ops/demand.ts';
 import { GRACE_MS, REPEAT_MS } from '../../ops/base/tuning.ts';
 import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';
+import type { Slack } from '../../zab/own-packets.ts';
 import { hasQuorumOfAll, isVoterOfAny, type QuorumVerifier } from '../../zab/quorum-verifier.ts';
 import type { Overload } from './overload.ts';
-import { Level } from './pressure.ts';
-
-/** Writes that only enlarge the log. A single member never blocks deletes or locks. */
-const UPDATES = Demand.BULKY | Demand.NEUTRAL;
+import { Level, UPDATES } from './pressure.ts';
 
 export interface Electorate {
   readonly sid: number;
@@ -27,8 +25,6 @@ export interface Electorate {
 export class LeaderPressure {
   readonly #own: Overload;
   readonly #electorate: Electorate;
-  /** The cost at which each follower's reported slack is used up. */
-  readonly #costsMax = new WeakMap<LearnerHandler, number>();
   #version = -1;
   /** When a quorum was last full, or this server's disk low. */
   #shortMs = Number.NEGATIVE_INFINITY;
@@ -44,11 +40,9 @@ export class LeaderPressure {
   /** Once a turn. */
   tick(handlers: ReadonlyMap<unknown, LearnerHandler>): void {
     const own = this.#own;
-    for (const handler of handlers.values()) {
-      const { headroom } = handler;
-      if (!headroom.isNew) continue;
-      headroom.isNew = false;
-      this.#costsMax.set(handler, own.writes.appliedCost + headroom.slackBytes);
+    for (const { headroom } of handlers.values()) {
+      if (headroom.atCost !== null) continue;
+      headroom.atCost = own.writes.appliedCost;
       this.#version = -1;
     }
     if (this.#version === own.version) return;
@@ -63,36 +57,35 @@ export class LeaderPressure {
 
   #decide(followers: readonly LearnerHandler[]): void {
     const { writes, ownRefusals, slackBytes, disk, ledger } = this.#own;
-    let refusals = ownRefusals | writes.rationed;
-    let costMax = writes.appliedCost + slackBytes;
+    let refusals = ownRefusals;
     // Without a quorum nothing commits anyway, and a lack of space would be the wrong reason.
-    if (this.#isQuorum(followers)) {
-      for (const demand of Object.values(Demand)) {
-        const able = followers.filter(({ headroom }) => (headroom.refusals & demand) === 0);
-        if (!this.#isQuorum(able)) refusals |= demand;
-      }
-      costMax = Math.min(costMax, this.#quorumCostMax(followers));
+    for (const demand of this.#isQuorum(followers) ? Object.values(Demand) : []) {
+      const able = followers.filter(({ headroom }) => (headroom.refusals & demand) === 0);
+      if (!this.#isQuorum(able)) refusals |= demand;
     }
     // Disks of equal size differ in free space, depending on each member's snapshots and purges.
     if ((refusals & Demand.GROWING) !== 0 || disk.level > Level.AMPLE) this.#shortMs = ledger.nowMs;
     const areAllShort = ledger.nowMs <= this.#shortMs + (disk.retainCount > 0 ? REPEAT_MS : 0);
-    if (areAllShort) costMax = Math.min(costMax, ...followers.map(this.#costMaxOf));
     for (const { headroom } of followers) {
+      // A single member never blocks deletes or locks.
       if (areAllShort) refusals |= headroom.refusals & UPDATES;
       if ((headroom.refusals & OUT_OF_MEMORY) !== 0) refusals |= Demand.GROWING;
     }
     if ((refusals & UPDATES) !== 0) refusals |= Demand.GROWING;
+    if (refusals !== 0) refusals |= writes.rationed;
     const short = followers.filter(({ headroom }) => headroom.refusals !== 0).map(({ sid }) => sid);
     if (ownRefusals !== 0) short.push(this.#electorate.sid);
     const who = `memory or disk is full on server ${short.sort((a, b) => a - b).join(', ')}`;
-    writes.decide(refusals, costMax, who);
+    const ofFollowers = this.#costMax(followers, 'slackBytes', areAllShort);
+    const costMax = Math.min(writes.appliedCost + slackBytes, ofFollowers);
+    writes.decide(refusals, who, costMax, this.#costMax(followers, 'logSlackBytes', areAllShort));
   }
 
   /** The voter with the most room, if the followers that have reported room form a quorum. */
   #successorOf(followers: readonly LearnerHandler[]): number | null {
     const { verifiers } = this.#electorate;
     const sids = followers
-      .filter((follower) => this.#costsMax.has(follower) && follower.headroom.refusals === 0)
+      .filter(({ headroom }) => Number.isFinite(headroom.slackBytes) && headroom.refusals === 0)
       .sort((a, b) => b.headroom.slackBytes - a.headroom.slackBytes)
       .map(({ sid }) => sid);
     if (!hasQuorumOfAll(verifiers, (sid) => sids.includes(sid))) return null;
@@ -116,14 +109,12 @@ export class LeaderPressure {
     log('warn', `The leader's disk is full, but its followers have space. ${outcome}`);
   }
 
-  readonly #costMaxOf = (one: LearnerHandler): number => this.#costsMax.get(one) ?? Infinity;
-
-  /** The highest cost that a quorum can take. */
-  #quorumCostMax(followers: readonly LearnerHandler[]): number {
-    const reachable = [Number.POSITIVE_INFINITY, ...followers.map(this.#costMaxOf)].filter((cost) =>
-      this.#isQuorum(followers.filter((follower) => this.#costMaxOf(follower) >= cost)),
-    );
-    return Math.max(...reachable);
+  /** The highest cost that a quorum, or all followers, can take according to their reports. */
+  #costMax(followers: readonly LearnerHandler[], slack: keyof Slack, needsAll: boolean): number {
+    const of = ({ headroom }: LearnerHandler): number => (headroom.atCost ?? 0) + headroom[slack];
+    const costs = [Number.POSITIVE_INFINITY, ...followers.map(of)].sort((a, b) => b - a);
+    const isEnough = (cost: number) => this.#isQuorum(followers.filter((one) => of(one) >= cost));
+    return (needsAll ? costs.at(-1) : costs.find(isEnough)) ?? Number.POSITIVE_INFINITY;
   }
 
   #isQuorum(followers: readonly LearnerHandler[]): boolean {

@@ -204,9 +204,8 @@ export class Ledger {
     this.watchBytes = watches.bytes;
     // Clients must list children to delete them, and sessions must be able to end.
     this.#longestListBytes = tree.nodes.large.longestListBytes;
-    const operationBytes = this.#longestListBytes + closingBytesOf(this.#database);
-    this.operationBytes = operationBytes;
-    const { clientBytes } = this;
+    this.operationBytes = this.#longestListBytes + closingBytesOf(this.#database);
+    const { operationBytes, clientBytes } = this;
     const messageBytes = this.#messageBytes;
     this.caps = capsOf(this.limit, { dataBytes, operationBytes, clientBytes, messageBytes });
     if (!this.hasLimit) return;

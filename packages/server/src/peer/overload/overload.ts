@@ -9,7 +9,7 @@ import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import * as Tuning from '../../ops/base/tuning.ts';
 import type { PeerConfig } from '../api/peer-config.ts';
 import { isLoopback } from './allowance.ts';
-import { describeDisk } from './disk-policy.ts';
+import { describeDisk, updateBytesOf } from './disk-policy.ts';
 import { DiskWatch, type LogSize } from './disk-watch.ts';
 import { type EvictionStats, Evictor } from './evictor.ts';
 import { Ledger } from './ledger.ts';
@@ -81,6 +81,12 @@ export class Overload {
     // autopurge there is only one, but half of the room is for a regular snapshot (`lackFor`).
     const ofDisk = (disk.verdict.roomBytes + disk.reserveBytes / 4) / (1 + Tuning.KEPT_SNAPSHOTS);
     return Math.max(0, Math.min(ofDisk, ledger.roomBytes + ledger.caps.reserveBytes / 4));
+  }
+
+  /** How much the log may grow before all updates are refused. */
+  get logSlackBytes(): number {
+    const { facts, verdict, reserveBytes } = this.disk;
+    return Math.max(0, verdict.roomBytes, updateBytesOf(facts) - reserveBytes / 2);
   }
 
   /**

@@ -44,6 +44,9 @@ export const PRESSURE = {
   fewWatchesOrConnections: { clients: Level.SPENT },
 } as const satisfies Record<string, Row>;
 
+/** Writes that only enlarge the log. */
+export const UPDATES = Demand.BULKY | Demand.NEUTRAL;
+
 export function isRefused(row: Row, levels: Partial<Levels>): boolean {
   const reaches = (resource: keyof Levels): boolean =>
     (levels[resource] ?? Level.AMPLE) >= (row[resource] ?? Number.POSITIVE_INFINITY);

@@ -16,7 +16,7 @@ import type { Proposal } from '../../zab/proposal.ts';
 import { Allowance } from './allowance.ts';
 import type { DiskWatch } from './disk-watch.ts';
 import type { Ledger } from './ledger.ts';
-import { Level, type OverloadLog, PRESSURE, refusalsAt } from './pressure.ts';
+import { Level, type OverloadLog, PRESSURE, refusalsAt, UPDATES } from './pressure.ts';
 import { costOf } from './txn-cost.ts';
 
 export class WriteGate {
@@ -33,8 +33,9 @@ export class WriteGate {
   readonly #log: OverloadLog;
   /** Like `appliedCost`, but includes what this server has proposed. */
   #orderedCost = 0;
-  /** Beyond this cost, the writes in flight would use up the room. */
+  /** Beyond these costs, the writes in flight would use up the room, or the followers' logs. */
   #costMax = Number.POSITIVE_INFINITY;
+  #logCostMax = Number.POSITIVE_INFINITY;
   /** How many refused writes have passed since the disk last made progress, and when. */
   #passCount = 0;
   #passedMs = Number.NEGATIVE_INFINITY;
@@ -86,17 +87,17 @@ export class WriteGate {
   /** A role begins, and nothing that this server proposed earlier is in flight. */
   reset(): void {
     this.#orderedCost = 0;
-    this.#costMax = Number.POSITIVE_INFINITY;
+    this.#costMax = this.#logCostMax = Number.POSITIVE_INFINITY;
   }
 
   /** `who` names the members that are short of space, for the log. */
-  decide(refusals: number, costMax: number, who: string): void {
+  decide(refusals: number, who: string, costMax: number, logCostMax = Infinity): void {
     const wasRefusing = this.refusals !== 0;
     if ((refusals & ~this.refusals & Demand.DELETION) !== 0) {
       this.#log('error', `Refusing deletes as well: ${who}. Free some disk space`);
     }
     this.refusals = refusals;
-    this.#costMax = costMax;
+    [this.#costMax, this.#logCostMax] = [costMax, logCostMax];
     if (wasRefusing === (refusals !== 0)) return;
     const refusing = `Refusing writes that grow the data: ${who}. Clients get SYSTEMERROR`;
     if (wasRefusing) this.#log('info', 'Accepting all writes again');
@@ -155,7 +156,8 @@ export class WriteGate {
     const disk = this.#disk.levelAfter(bytes);
     const memory = this.#ledger.levelAfter(this.#orderedCost - this.appliedCost);
     const ofCost = this.#orderedCost > this.#costMax ? Demand.GROWING : 0;
-    const refusals = this.refusals | refusalsAt({ disk, memory }) | ofCost;
+    const ofLogs = this.#orderedCost + bytes > this.#logCostMax ? UPDATES | Demand.GROWING : 0;
+    const refusals = this.refusals | refusalsAt({ disk, memory }) | ofCost | ofLogs;
     const demand = demandOf(this.#database, request, pending);
     const isRefused = (demand & (refusals | this.rationed)) !== 0;
     if (isRefused) this.refusedCount++;

@@ -98,6 +98,15 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     ...SEEDS,
   },
   {
+    rule: "Updates in flight count against the followers' disks",
+    file: 'peer/overload/write-gate.js',
+    find: 'this.#orderedCost + bytes > this.#logCostMax',
+    replace: 'false',
+    property: /^A server never runs out of disk/,
+    firstSeed: 1682,
+    ...SEEDS,
+  },
+  {
     rule: 'A transaction takes its space before it is written',
     file: 'peer/overload/disk-watch.js',
     find: 'return this.#log.appendedBytes;',

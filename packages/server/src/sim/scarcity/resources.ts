@@ -35,22 +35,27 @@ export class Resources {
     const report = (): void => {
       if (server.machine !== peer) return;
       const { diskBytes: sizeBytes } = this.#scarcity;
-      const space = { freeBytes: sizeBytes - server.disk.usedBytes, sizeBytes };
+      const space = { freeBytes: this.#freeBytesOf(server), sizeBytes };
       peer.onDiskSpace({ log: space, snap: space, isShared: true });
       this.#clock.after(REPORT_US, report);
     };
     report();
   }
 
-  onStored({ sid, disk }: SimServer<Peer>): void {
-    const { diskBytes } = this.#scarcity;
-    const { usedBytes } = disk;
-    expectThat(usedBytes <= diskBytes, DISK, () => `server ${sid}: ${usedBytes} of ${diskBytes}`);
+  #freeBytesOf({ sid, disk }: SimServer<Peer>): number {
+    const { diskBytes, otherBytes } = this.#scarcity;
+    return diskBytes - (otherBytes[sid - 1] as number) - disk.usedBytes;
+  }
+
+  onStored(server: SimServer<Peer>): void {
+    const freeBytes = this.#freeBytesOf(server);
+    expectThat(freeBytes >= 0, DISK, () => `server ${server.sid} lacks ${-freeBytes} bytes`);
   }
 
   /** A member that deletes no files must always have space for a snapshot from the leader. */
-  checkRejoining({ sid, disk, machine }: SimServer<Peer>): void {
-    const freeBytes = this.#scarcity.diskBytes - disk.usedBytes;
+  checkRejoining(server: SimServer<Peer>): void {
+    const { sid, machine } = server;
+    const freeBytes = this.#freeBytesOf(server);
     const { snapshotBytes } = (machine as Peer).state.database;
     const describe = () => `server ${sid}: a snapshot needs ${snapshotBytes} of ${freeBytes}`;
     expectThat(snapshotBytes <= freeBytes, DISK, describe);

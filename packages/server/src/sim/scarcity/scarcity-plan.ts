@@ -16,6 +16,7 @@ const MIB = 1024 * KIB;
 const SNAP_LOG_BYTES = 300 * KIB;
 /** They spend the reserves, and come on top of the other vices. */
 const LASTING_NAMES: readonly ViceName[] = ['containing', 'permitting'];
+const FLOOD_NAMES: readonly ViceName[] = ['rewriting', 'rewriting', 'filling', ...LASTING_NAMES];
 const VICE_NAMES = (Object.keys(VICES) as ViceName[]).filter((one) => !LASTING_NAMES.includes(one));
 
 export interface Scarcity {
@@ -24,6 +25,8 @@ export interface Scarcity {
   readonly ceilingBytes: readonly number[];
   /** The size of each member's disk. */
   readonly diskBytes: number;
+  /** By sid - 1: the space that other files take. */
+  readonly otherBytes: readonly number[];
   /** How long the syncs of one member take during the flood; 0 if it is as fast as the others. */
   readonly slowSyncMs: number;
   readonly messageBytes: number;
@@ -76,5 +79,15 @@ export function drawScarcityPlan(prng: Prng): [Plan, Scarcity] {
   if (prng.chance(1, 5)) scarcity.vices.push('containing');
   const snapSizeLimitBytes = isDiskSmall && prng.chance(1, 2) ? SNAP_LOG_BYTES : 0;
   if (prng.chance(1, 5)) scarcity.vices.push('permitting');
-  return [{ ...plan, settings: { ...plan.settings, snapSizeLimitBytes } }, scarcity];
+  // Less than two reserves, so that every disk is low before the first one is full.
+  const otherBytesMax = isDiskSmall && prng.chance(1, 2) ? scarcity.diskBytes / 12 : 1;
+  const otherBytes = ceilingBytes.map(() => prng.below(Math.floor(otherBytesMax)));
+  // Several floods of one kind have the most writes in flight when the fullest disk fills.
+  const flood = prng.pick(FLOOD_NAMES);
+  if (otherBytesMax > 1 && prng.chance(1, 2)) scarcity.vices = Array(5).fill(flood);
+  const settings = { ...plan.settings, snapSizeLimitBytes };
+  return [
+    { ...plan, settings },
+    { ...scarcity, otherBytes },
+  ];
 }

@@ -12,7 +12,7 @@
 import { assert, type Id, JuteWriter, PacketType, ZXID_NONE } from '@zabra/protocol';
 import { Since } from '../declaration.ts';
 import { Hearing } from '../hearing.ts';
-import { OwnPacket } from '../own-packets.ts';
+import { OwnPacket, type Slack } from '../own-packets.ts';
 import { encodeTestimony, hasDigest, type Testimony, type TreeWitness } from '../testimony.ts';
 import type {
   HistoryStream,
@@ -58,6 +58,8 @@ class LearnerTraffic {
     this.requests = 0;
   }
 }
+
+type Headroom = Slack & { readonly refusals: number; atCost: number | null };
 
 export class LearnerHandler implements LearnerOwner {
   readonly link: PacketLink;
@@ -110,8 +112,8 @@ export class LearnerHandler implements LearnerOwner {
   searchUntilMs = 0;
   /** Its reply to the last DIGEST; null until it arrives. */
   testimony: Testimony | null = null;
-  /** Its last HEADROOM; the host clears `isNew`. */
-  readonly headroom = { refusals: 0, slackBytes: 0, isNew: false };
+  /** Its last HEADROOM; the host sets `atCost` when it has seen the report. */
+  headroom: Headroom = { refusals: 0, slackBytes: Infinity, logSlackBytes: Infinity, atCost: 0 };
   #toldRefusals = 0;
   #body: LearnerBody | null = null;
   /**

@@ -112,9 +112,10 @@ export class LearnerRequests {
       return;
     }
     const r = this.#reader.reset(buffer, start, end);
-    handler.headroom.refusals = r.int();
-    handler.headroom.slackBytes = Math.max(0, r.number());
-    handler.headroom.isNew = true;
+    const refusals = r.int();
+    const slackBytes = Math.max(0, r.number());
+    const logSlackBytes = end - start > HEADROOM_BYTES ? Math.max(0, r.number()) : Infinity;
+    handler.headroom = { refusals, slackBytes, logSlackBytes, atCost: null };
   }
 
   #onLeadershipWanted({ sid }: LearnerHandler): void {

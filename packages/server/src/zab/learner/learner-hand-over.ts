@@ -17,7 +17,7 @@ import {
   zxidToHex,
 } from '@zabra/protocol';
 import { Since } from '../declaration.ts';
-import { OwnPacket } from '../own-packets.ts';
+import { OwnPacket, type Slack } from '../own-packets.ts';
 import type { Packet } from '../packet.ts';
 import type { LearnerHost, PacketLink } from '../zab-host.ts';
 import type { LearnerHistory, Outcome } from './learner-history.ts';
@@ -77,10 +77,12 @@ export class LearnerHandOver {
     this.#link.send(OwnPacket.RESTORE_OFFER, offerNumber, offer);
   }
 
-  sayHeadroom(refusals: number, slackBytes: number): void {
-    const w = new JuteWriter(INT_BYTES + LONG_BYTES);
+  sayHeadroom(refusals: number, { slackBytes, logSlackBytes }: Slack): void {
+    const w = new JuteWriter(INT_BYTES + 2 * LONG_BYTES);
     w.int(refusals);
-    w.number(slackBytes);
+    for (const bytes of [slackBytes, logSlackBytes]) {
+      w.number(Math.min(Math.floor(bytes), Number.MAX_SAFE_INTEGER));
+    }
     this.#link.sendRange(OwnPacket.HEADROOM, ZXID_NONE, w.buffer, 0, w.position);
   }
 
