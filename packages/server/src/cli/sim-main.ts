@@ -46,6 +46,9 @@ interface Kind<C extends Counts> {
 
 export function runSim(options: SimArguments): void {
   const { damage, timing, scarcity } = options;
+  process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
+    if (code !== 'EPIPE') fail(`Cannot write the output: ${message}`);
+  });
   if ([damage, timing, scarcity].filter(Boolean).length > 1) fail(USAGE, EXIT_INVALID);
   else if (scarcity === true) {
     runSeeds(options, { option: ' --scarcity', run: simulateScarcity, describe: describeScarcity });
