@@ -51,9 +51,8 @@ async function move(
   const word = isTo ? 'rqld' : 'ydld';
   const answer = (await ask(word)).trim();
   if (!answer.startsWith('Sent ')) {
-    throw new Error(
-      `${address} cannot transfer leadership: ${answer === '' ? 'no answer' : answer}`,
-    );
+    const why = answer.startsWith('Failed ') ? 'it has refused; see its log' : answer;
+    throw new Error(`${address} cannot transfer leadership: ${why === '' ? 'no answer' : why}`);
   }
   let askAgainMs = performance.now() + ASK_AGAIN_MS;
   for (;;) {

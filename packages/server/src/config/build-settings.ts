@@ -211,6 +211,7 @@ function peerConfig(
     electionConnectTimeoutMs: values.get('cnxTimeout'),
     failureDetectionMs: values.get('zabra.failureDetectionMs'),
     keepClientsMs: values.get('zabra.keepClientsMs'),
+    followersCommit: values.get('zabra.followerCommit'),
     zxidsPerEpoch: values.get('zabra.zxidsPerEpoch') || COUNTER_MAX - 1,
     quorumListenOnAllIps: values.get('quorumListenOnAllIPs'),
     observerMasterPort: values.get('observerMasterPort'),

@@ -157,6 +157,7 @@ const ROWS = {
   'zabra.alone': key(strictBool(false)),
   'zabra.failureDetectionMs': key(zeroOrFrom(200, 1500)),
   'zabra.keepClientsMs': key(zeroOrFrom(100, 1000)),
+  'zabra.followerCommit': key(strictBool(true)),
   'zabra.zxidsPerEpoch': key(zeroOrFrom(1000, 0)),
   'zabra.keeperExtensions': key(strictBool(false)),
   'zabra.keeperAvailabilityZone': key(anyText()),

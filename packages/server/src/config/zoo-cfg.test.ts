@@ -58,6 +58,7 @@ const DEFAULTS: Partial<PeerConfig> = {
   failureDetectionMs: 1500,
   keepClientsMs: 1000,
   zxidsPerEpoch: 4_294_967_294,
+  followersCommit: true,
   clientAddress: { host: '0.0.0.0', port: 2181 },
 };
 
@@ -106,6 +107,7 @@ const ROWS: readonly (readonly [line: string, wanted: Partial<PeerConfig>])[] = 
   ['zabra.keepClientsMs=0', { keepClientsMs: 0 }],
   ['zabra.zxidsPerEpoch=5000', { zxidsPerEpoch: 5000 }],
   ['zabra.zxidsPerEpoch=0', { zxidsPerEpoch: 4_294_967_294 }],
+  ['zabra.followerCommit=false', { followersCommit: false }],
   ['zabra.emptyNeedsAllVoters=true', { emptyNeedsAllVoters: true }],
   ['zabra.keeperExtensions=true', { keeper: { availabilityZone: '' } }],
   ['zabra.keeperAvailabilityZone=a', { keeper: null }],

@@ -74,6 +74,7 @@ export function configOf(changes: Partial<PeerConfig> = {}): PeerConfig {
     failureDetectionMs: 0,
     keepClientsMs: 1000,
     zxidsPerEpoch: 1_000_000,
+    followersCommit: true,
     quorumListenOnAllIps: false,
     observerMasterPort: 0,
     observerMasterBytesMax: 65_536,

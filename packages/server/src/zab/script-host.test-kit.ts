@@ -184,6 +184,7 @@ abstract class ScriptHost {
     initLimitTicks: 10,
     syncLimitTicks: 5,
     zxidsPerEpoch: 1_000_000,
+    followersCommit: true,
     queueBytesMax: 4096,
     queueRoomBytes: () => Number.POSITIVE_INFINITY,
   };

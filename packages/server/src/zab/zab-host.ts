@@ -94,6 +94,8 @@ export interface ZabLimits {
   queueRoomBytes(): number;
   /** Transactions per epoch. It is below COUNTER_MAX, so the counter cannot overflow (S21). */
   readonly zxidsPerEpoch: number;
+  /** Whether a leader lets followers commit first (ADR 50). */
+  readonly followersCommit: boolean;
 }
 
 /** The default for `ZabLimits.queueBytesMax`: about sixty transactions of maximum size. */

@@ -50,6 +50,7 @@ export function zabLimits(config: PeerConfig, queueRoomBytes: () => number): Zab
     queueBytesMax: QUEUE_BYTES_MAX_DEFAULT,
     queueRoomBytes,
     zxidsPerEpoch: config.zxidsPerEpoch,
+    followersCommit: config.followersCommit,
   };
 }
 

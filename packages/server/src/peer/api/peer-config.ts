@@ -98,6 +98,8 @@ export interface PeerConfig {
   readonly failureDetectionMs: number;
   /** How long a learner keeps its clients after it has lost its leader; 0 closes them at once. */
   readonly keepClientsMs: number;
+  /** As the leader, let followers commit before this server does (ADR 50). */
+  readonly followersCommit: boolean;
   /** The maximum number of transactions in one epoch. */
   readonly zxidsPerEpoch: number;
   readonly quorumListenOnAllIps: boolean;

@@ -298,8 +298,10 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
 
   /** Transfers leadership to another member; false if that is not possible. */
   yieldLead(): boolean {
-    if (this.#role instanceof Leading) return this.#role.leader.handOver(-1) === null;
-    return this.serving;
+    if (!(this.#role instanceof Leading)) return this.serving;
+    const why = this.#role.leader.handOver(-1);
+    if (why !== null) this.#server.log('warn', 'QuorumPeer', `Cannot transfer leadership: ${why}`);
+    return why === null;
   }
 
   /** Requests leadership; false if this server cannot become leader. */

@@ -139,6 +139,7 @@ export function peerConfig(
     serializeLastProcessedZxid: true,
     dbAutocreate: true,
     leaderServes: plan.leaderServes,
+    followersCommit: true,
     electionConnectTimeoutMs: 5000,
     failureDetectionMs: plan.failureDetectionMs,
     keepClientsMs: 1000,

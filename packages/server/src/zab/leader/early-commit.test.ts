@@ -33,6 +33,17 @@ test('a follower that was told and has acknowledged needs no COMMIT', () => {
   assert.deepEqual(decisions(link), []);
 });
 
+test('with zabra.followerCommit=false, a follower waits for the COMMIT', () => {
+  const fixture = new LeaderFixture();
+  fixture.host.limits.followersCommit = false;
+  const link = fixture.establish();
+  const zxid = write(fixture);
+  assert.deepEqual(decisions(link), []);
+  fixture.ack(link, zxid);
+  fixture.after(0);
+  assert.deepEqual(decisions(link), [`COMMIT ${zxidToHex(zxid)}`]);
+});
+
 test('no report overtakes an answer that the leader owes the follower', () => {
   const fixture = new LeaderFixture();
   const link = fixture.establish();

@@ -14,13 +14,13 @@ import type { LeaderHost } from '../zab-host.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 
 export class EarlyCommit {
-  readonly #host: Pick<LeaderHost, 'sid' | 'verifiers'>;
+  readonly #host: Pick<LeaderHost, 'sid' | 'verifiers' | 'limits'>;
   /** By sid, the highest zxid that was reported, on any connection. */
   readonly #reported = new Map<number, number>();
   /** By sid, the number of answers that must arrive before any later commit. */
   readonly #owed = new Map<number, number>();
 
-  constructor(host: Pick<LeaderHost, 'sid' | 'verifiers'>) {
+  constructor(host: Pick<LeaderHost, 'sid' | 'verifiers' | 'limits'>) {
     this.#host = host;
   }
 
@@ -40,6 +40,7 @@ export class EarlyCommit {
 
   /** The leader's log is synced up to `zxid`, which precedes any uncommitted reconfiguration. */
   report(handler: LearnerHandler, zxid: number): void {
+    if (!this.#host.limits.followersCommit) return;
     const { sid, state, isObserver, reportedZxid } = handler;
     if (isObserver || state !== 'broadcast' || zxid <= reportedZxid) return;
     if (!handler.has(Since.EARLY_COMMIT) || (this.#owed.get(sid) ?? 0) > 0) return;
