@@ -76,11 +76,16 @@ export class Janitor {
     this.#insist('new data', message, [ErrorCode.SYSTEMERROR]);
   }
 
-  /** One at a time, as a light client, for which nothing may fail. */
+  /**
+   * One at a time, as a light client, for which nothing may fail. If an ephemeral has vanished
+   * meanwhile, its delete frees nothing and may be refused like an update.
+   */
   #deleteLightly(paths: readonly string[]): void {
     for (const path of paths) {
       const code = this.#try(m.erase(path));
-      const isGone = code === ErrorCode.OK || code === ErrorCode.NONODE;
+      const isRefused = code === ErrorCode.SYSTEMERROR;
+      const outcome = isRefused ? this.#try(m.read(OpCode.exists, path)) : code;
+      const isGone = code === ErrorCode.OK || outcome === ErrorCode.NONODE;
       expectThat(isGone, RECOVERS, () => `a delete on server ${this.#sid}: ${errorName(code)}`);
     }
   }
