@@ -267,8 +267,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     const { txnLog } = this.#server.disk;
     const entry = txnLog.begin(request.end - request.start + TXN_MORE_BYTES);
     const start = entry.position;
-    const isRefused = writes.isRefusing && writes.refuses(request, state.pending);
-    const refusal = isRefused ? ErrorCode.SYSTEMERROR : ErrorCode.OK;
+    const refusal = writes.refuses(request, state.pending) ? ErrorCode.SYSTEMERROR : ErrorCode.OK;
     const sessionError = (isLocal ? ErrorCode.OK : code) || refusal;
     const ephemeralError =
       isLocal && owner === this ? ErrorCode.EPHEMERALONLOCALSESSION : code || refusal;

@@ -70,7 +70,7 @@ export class SoloServer implements Proposer {
     if (overload.version !== this.#measuredVersion) {
       const { version, writes, ownRefusals, slackBytes } = overload;
       this.#measuredVersion = version;
-      const refusals = ownRefusals === 0 ? 0 : ownRefusals | writes.rationed;
+      const refusals = writes.withRationed(ownRefusals);
       writes.decide(refusals, 'memory or disk is full', writes.appliedCost + slackBytes);
     }
     this.order.tick();

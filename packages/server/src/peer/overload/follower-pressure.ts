@@ -44,12 +44,13 @@ export class FollowerPressure {
     if (this.send === null || slackBytes === Number.POSITIVE_INFINITY) return;
     const refusals = ownRefusals | (ledger.level >= Level.FULL ? OUT_OF_MEMORY : 0);
     const told = this.#told;
+    const now = { refusals, slackBytes, logSlackBytes, atCost: writes.appliedCost };
     const isStale = (slack: keyof Slack): boolean =>
-      Math.abs(told[slack] - (writes.appliedCost - told.atCost) - this.#own[slack]) >
-      Math.max(READ_BYTES, this.#own[slack] * MEASURE_PART);
+      Math.abs(told[slack] - (now.atCost - told.atCost) - now[slack]) >
+      Math.max(READ_BYTES, now[slack] * MEASURE_PART);
     if (refusals === told.refusals && !isStale('slackBytes') && !isStale('logSlackBytes')) return;
-    this.#told = { refusals, slackBytes, logSlackBytes, atCost: writes.appliedCost };
-    this.send(refusals, this.#told);
+    this.#told = now;
+    this.send(refusals, now);
   }
 
   #isOverrun(): boolean {

@@ -72,7 +72,7 @@ export class LeaderPressure {
       if ((headroom.refusals & OUT_OF_MEMORY) !== 0) refusals |= Demand.GROWING;
     }
     if ((refusals & UPDATES) !== 0) refusals |= Demand.GROWING;
-    if (refusals !== 0) refusals |= writes.rationed;
+    refusals = writes.withRationed(refusals);
     const short = followers.filter(({ headroom }) => headroom.refusals !== 0).map(({ sid }) => sid);
     if (ownRefusals !== 0) short.push(this.#electorate.sid);
     const who = `memory or disk is full on server ${short.sort((a, b) => a - b).join(', ')}`;

@@ -49,14 +49,9 @@ export class WriteGate {
     this.#log = log;
   }
 
-  /** If false, writes need no check. */
+  /** If false, only the leader checks writes, and only against the followers' logs. */
   get isRefusing(): boolean {
     return this.refusals !== 0 || this.#orderedCost > this.#costMax;
-  }
-
-  /** What a leader or standalone server refuses because its allowance is spent. */
-  get rationed(): number {
-    return this.#allowance.isSpent ? Demand.LASTING : 0;
   }
 
   /** The level of the fullest disk that matters: our own, or one for which the leader refuses. */
@@ -64,6 +59,11 @@ export class WriteGate {
     const { largeUpdate, smallUpdate, deletion } = PRESSURE;
     const row = [deletion, smallUpdate, largeUpdate].find(({ demand }) => this.refusals & demand);
     return Math.max(this.#disk.level, row?.disk ?? Level.AMPLE);
+  }
+
+  /** Adds what a leader or standalone server that is short of room refuses for its allowance. */
+  withRationed(refusals: number): number {
+    return refusals === 0 ? 0 : refusals | (this.#allowance.isSpent ? Demand.LASTING : 0);
   }
 
   onMeasured(): void {
@@ -153,13 +153,14 @@ export class WriteGate {
   /** The leader's check, which includes the writes in flight. */
   refuses(request: OpRequest, pending: PendingChanges): boolean {
     const bytes = request.end - request.start;
+    const ofLogs = this.#orderedCost + bytes > this.#logCostMax ? UPDATES | Demand.GROWING : 0;
+    if (ofLogs === 0 && !this.isRefusing) return false;
     const disk = this.#disk.levelAfter(bytes);
     const memory = this.#ledger.levelAfter(this.#orderedCost - this.appliedCost);
     const ofCost = this.#orderedCost > this.#costMax ? Demand.GROWING : 0;
-    const ofLogs = this.#orderedCost + bytes > this.#logCostMax ? UPDATES | Demand.GROWING : 0;
     const refusals = this.refusals | refusalsAt({ disk, memory }) | ofCost | ofLogs;
     const demand = demandOf(this.#database, request, pending);
-    const isRefused = (demand & (refusals | this.rationed)) !== 0;
+    const isRefused = (demand & this.withRationed(refusals)) !== 0;
     if (isRefused) this.refusedCount++;
     else if ((demand & Demand.LASTING) !== 0) this.#allowance.onLogged(bytes);
     return isRefused;
