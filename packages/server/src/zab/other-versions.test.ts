@@ -66,6 +66,24 @@ function leaderWith(version: number, more = ''): { fixture: LeaderFixture; three
 const isPing = (line: string): boolean => line.startsWith('PING');
 
 describe('a leader', () => {
+  it('reads a HEADROOM with one amount, two or more, and refuses half an amount', () => {
+    const old = '00000001 0000000000000064';
+    const rows: [string, number | null][] = [
+      [old, Number.POSITIVE_INFINITY],
+      [`${old} 00000000000000c8`, 200],
+      [`${old} 00000000000000c8 ff`, 200],
+      [`${old} 00000000000000`, null],
+      ['00000001 00000000000000', null],
+    ];
+    for (const [hex, logSlackBytes] of rows) {
+      const { fixture, three } = leaderWith(FUTURE);
+      fixture.packet(three, OwnPacket.HEADROOM, 0, bytesOf(hex));
+      const handler = [...fixture.leader.handlers.values()].find(({ sid }) => sid === 3);
+      const report = { refusals: 1, slackBytes: 100, logSlackBytes, atCost: null };
+      assert.deepEqual(handler?.headroom, logSlackBytes === null ? undefined : report, hex);
+    }
+  });
+
   it('uses all its features with a newer learner, and ignores unknown packets', () => {
     const { fixture, three } = leaderWith(FUTURE, '0000000c 7768617465766572');
     fixture.packet(three, UNKNOWN_PACKET, 0, MORE);

@@ -26,7 +26,9 @@ const SESSION_BYTES = 8;
 /** The session, cxid and opcode that precede the client's request body. */
 const REQUEST_HEAD_BYTES = 16;
 const REVALIDATE_BYTES = 12;
-const HEADROOM_BYTES = 12;
+/** A HEADROOM without the log's slack, as 0.3.0 sends it, and with it. */
+const HEADROOM_OLD_BYTES = 12;
+const HEADROOM_BYTES = 20;
 const TOUCH_BYTES = 12;
 /** The limit on a learner's unanswered syncs, which is more than its clients may have in flight. */
 const SYNCS_MAX = 65536;
@@ -107,14 +109,15 @@ export class LearnerRequests {
   }
 
   #onHeadroom(handler: LearnerHandler, { buffer, start, end }: Packet): void {
-    if (start < 0 || end - start < HEADROOM_BYTES) {
+    const isOld = end - start === HEADROOM_OLD_BYTES;
+    if (start < 0 || (!isOld && end - start < HEADROOM_BYTES)) {
       this.#owner.drop(handler, 'its HEADROOM is too short');
       return;
     }
     const r = this.#reader.reset(buffer, start, end);
     const refusals = r.int();
     const slackBytes = Math.max(0, r.number());
-    const logSlackBytes = end - start > HEADROOM_BYTES ? Math.max(0, r.number()) : Infinity;
+    const logSlackBytes = isOld ? Infinity : Math.max(0, r.number());
     handler.headroom = { refusals, slackBytes, logSlackBytes, atCost: null };
   }
 
