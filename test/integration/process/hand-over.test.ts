@@ -195,6 +195,25 @@ describe('leadership moves among three servers that keep running', { concurrency
   });
 });
 
+it('reports why a single voter cannot give up leadership, nor its observer take it', async () => {
+  const options = {
+    kinds: ['zabra', 'zabra'] as const,
+    observers: [2],
+    extra: ['4lw.commands.whitelist=*, rqld, ydld', 'standaloneEnabled=false', ...PATIENT],
+  };
+  await TestEnsemble.run(options, async (ensemble) => {
+    await ensemble.start();
+    const [voter, observer] = ensemble.servers as [ServerProcess, ServerProcess];
+    const away = await zabra('hand-over', `127.0.0.1:${voter.clientPort}`);
+    assert.equal(away.code, 1);
+    await voter.waitForLog(/Cannot transfer leadership: \w/);
+    const to = await zabra('hand-over', '--to', `127.0.0.1:${observer.clientPort}`);
+    assert.equal(to.code, 1);
+    assert.match(to.text, /not a voter/);
+    assert.equal(await ensemble.leader(), voter);
+  });
+});
+
 describe('an epoch of three that runs out of zxids', { concurrency: 1 }, () => {
   it('ends when the leader transfers leadership to itself, and no client notices', async () => {
     await underLoad(

@@ -22,6 +22,11 @@ const ASK_MS_MAX = 5000;
 const MOVE_MS_MAX = 15_000;
 /** A transfer times out after one second, so the request is repeated at this interval. */
 const ASK_AGAIN_MS = 2000;
+/** The words' answers give no reason. */
+const REFUSALS = {
+  ydld: 'it has refused; see its log',
+  rqld: 'it is not a voter with a leader, or its leader cannot hand over, as on Apache ZooKeeper',
+} as const;
 
 export async function runHandOver(address: string, options: HandOverOptions): Promise<void> {
   const at = parseHostPort(address);
@@ -51,7 +56,7 @@ async function move(
   const word = isTo ? 'rqld' : 'ydld';
   const answer = (await ask(word)).trim();
   if (!answer.startsWith('Sent ')) {
-    const why = answer.startsWith('Failed ') ? 'it has refused; see its log' : answer;
+    const why = answer.startsWith('Failed ') ? REFUSALS[word] : answer;
     throw new Error(`${address} cannot transfer leadership: ${why === '' ? 'no answer' : why}`);
   }
   let askAgainMs = performance.now() + ASK_AGAIN_MS;
