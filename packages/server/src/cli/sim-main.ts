@@ -10,7 +10,7 @@ import { simulateScarcity } from '../sim/scarcity/scarcity-run.ts';
 import { type RunCounts, type RunResult, simulate, simulateDamage } from '../sim/simulation.ts';
 import { simulateTiming, type TimingResult } from '../sim/timing/timing-run.ts';
 import type { TraceListener } from '../sim/trace.ts';
-import { EXIT_INVALID, fail, say } from './terminal/exit.ts';
+import { EXIT_INVALID, fail, outliveReader, say } from './terminal/exit.ts';
 
 export interface SimArguments {
   /** The first seed, decimal. */
@@ -46,9 +46,7 @@ interface Kind<C extends Counts> {
 
 export function runSim(options: SimArguments): void {
   const { damage, timing, scarcity } = options;
-  process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
-    if (code !== 'EPIPE') fail(`Cannot write the output: ${message}`);
-  });
+  outliveReader();
   if ([damage, timing, scarcity].filter(Boolean).length > 1) fail(USAGE, EXIT_INVALID);
   else if (scarcity === true) {
     runSeeds(options, { option: ' --scarcity', run: simulateScarcity, describe: describeScarcity });

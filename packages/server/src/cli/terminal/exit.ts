@@ -21,6 +21,13 @@ export function fail(line: string, exitCode = EXIT_FAILED): void {
   process.exitCode = exitCode;
 }
 
+/** Lets a command finish if its reader closes the pipe, as `head` does. */
+export function outliveReader(): void {
+  process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
+    if (code !== 'EPIPE') fail(`Cannot write the output: ${message}`);
+  });
+}
+
 /** For commands that accept JVM flags, where commander cannot report a mistyped option. */
 export function unknownOptionIn(args: readonly string[]): string {
   const unknown = args.find((word) => word.startsWith('--'));

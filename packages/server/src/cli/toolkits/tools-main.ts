@@ -3,9 +3,8 @@
  * snapshots.
  */
 
-import process from 'node:process';
 import { EXIT_INVALID_CONFIG, EXIT_UNEXPECTED } from '../../config/config-error.ts';
-import { endWith, fail } from '../terminal/exit.ts';
+import { endWith, fail, outliveReader } from '../terminal/exit.ts';
 import { runSnapshotComparer } from './snapshot-comparer.ts';
 import { runSnapshotSummary, runSnapshotToolkit } from './snapshot-toolkit.ts';
 import { runTxnLogToolkit } from './txn-log-toolkit.ts';
@@ -20,10 +19,8 @@ const TOOLS: Readonly<Record<string, (args: readonly string[]) => unknown>> = {
 export async function runTool([name = '', ...args]: readonly string[]): Promise<void> {
   const run = Object.hasOwn(TOOLS, name) ? TOOLS[name] : undefined;
   if (run !== undefined) {
-    process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
-      // The reader closed the pipe, as `head` does. A log that is being repaired must be finished.
-      if (code !== 'EPIPE') fail(`Cannot write the output: ${message}`);
-    });
+    // A log that is being repaired must be finished.
+    outliveReader();
     await endWith(EXIT_UNEXPECTED, () => run(args));
     return;
   }
