@@ -1,10 +1,11 @@
 /**
- * Runs the guides on TLS, production and troubleshooting, substituting only addresses and paths.
+ * Runs the guides on TLS, SASL, production, monitoring and troubleshooting, substituting only
+ * addresses and paths.
  */
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { appendFileSync, rmSync } from 'node:fs';
+import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
@@ -73,4 +74,33 @@ test('with the production keys, a dead member is replaced, and the checks pass',
     assert.match(said, /\b0 blockers/);
   });
   assert.deepEqual([...production.notTaken, ...troubleshooting.notTaken], []);
+});
+
+test('the SASL files secure an ensemble, and the monitoring keys export metrics', async () => {
+  const page = new ManualPage('docs/guides/security.md');
+  const extra = [...PATIENT, page.block('authProvider.1='), page.block('quorum.auth.enableSasl=')];
+  await TestEnsemble.run({ kinds, extra }, async (ensemble) => {
+    const { directory, servers } = ensemble;
+    const jaas = join(directory, 'server.conf');
+    writeFileSync(jaas, `${page.block('user_bob')}\n${page.block('QuorumLearner')}`);
+    writeFileSync(join(directory, 'bob.conf'), page.block('username="bob"'));
+    const line = page.block('SERVER_JVMFLAGS=', { '/etc/zabra/jaas.conf': jaas });
+    for (const { environment } of servers)
+      environment['SERVER_JVMFLAGS'] = line.replace(/\w+=/, '');
+    const [port] = await freePorts(1);
+    const monitoring = new ManualPage('docs/guides/monitoring.md');
+    const keys = monitoring.block('metricsProvider', { 7000: String(port) });
+    appendFileSync((servers[0] as ServerProcess).configFile, `\n${keys}\n`);
+    await ensemble.start();
+    const asBob = 'export CLIENT_JVMFLAGS=-Djava.security.auth.login.config=bob.conf';
+    const shell = `zabra shell -server 127.0.0.1:${servers[0]?.clientPort}`;
+    const create = `${shell} create /a secret sasl:bob:cdrwa; ${shell} get /a`;
+    assert.match(await run(`${asBob}; ${create}`, directory), /^secret$/m);
+    await assert.rejects(run(`${shell} get /a`, directory), {
+      code: 1,
+      stderr: /Insufficient permission/,
+    });
+    const metrics = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+    assert.match(metrics, /^znode_count \d/m);
+  });
 });
