@@ -60,7 +60,7 @@ export class MemberReport implements ChangeListener {
     const verb = this.#dryRun ? 'You would then start' : 'Start';
     this.say(
       `${verb} server ${sid} with no data and ${sid} in its myid file. Copy the zoo.cfg of a ` +
-        `member,\nand replace dynamicConfigFile and the member list with these lines:\n`,
+        `member,\nand replace dynamicConfigFile, the member list and the keys below with:\n`,
     );
     this.say(`${this.#zooCfg.join('\n')}\n`);
   }
