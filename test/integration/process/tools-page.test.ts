@@ -135,7 +135,11 @@ describe('the commands of docs/guides/tools.md', { concurrency: 1 }, () => {
     await waitFor('a snapshot', 60_000, () => /snapshot of 0x/.test(log));
     assert.match(await run('snapshot show', {}, backups), /^Restores timeline 1[^]*is intact/m);
     const moment = new Date().toISOString();
-    const restored = await run('--at', { '2026-12-24T10:00:05Z': moment }, backups);
+    const at = { '2026-12-24T10:00:05Z': moment };
+    await using client = await connect(servers.connectString);
+    await waitFor('a later millisecond', 1000, () => new Date().toISOString() > moment);
+    await client.create('/app/damage');
+    const restored = await run('/var/lib/zookeeper --at', at, backups);
     assert.match(restored, /Restored into ".*\/zookeeper\/version-2"/);
     const server = `/var/lib/zookeeper today`;
     assert.match(
@@ -143,8 +147,10 @@ describe('the commands of docs/guides/tools.md', { concurrency: 1 }, () => {
       /Saved 0x/,
     );
     assert.match(await run('k8s backup', {}, backups), /^Backed up to/m);
-    const over = await run('--yes', {}, backups);
+    const over = await run('--yes', at, backups);
     assert.match(over, /^Would have: 0 znodes created[^]*Add --yes[^]*^0 znodes created/m);
+    await client.sync();
+    assert.equal(await client.exists('/app/damage'), null);
     recorder.kill('SIGTERM');
     assert.equal(await ended, 0, log);
   });

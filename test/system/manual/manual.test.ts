@@ -109,7 +109,7 @@ describe('the commands of the manual', { concurrency: 1, timeout: 850_000 }, () 
     const input = await first.run('tar c /backup 2>/dev/null | base64');
     for (const machine of machines.all) {
       await machine.run('base64 -d | tar x -C /', { input });
-      await machine.run(PROGRAMS + backups.block('--at 2026', places));
+      await machine.run(PROGRAMS + backups.block('zookeeper --at 2026', places));
     }
     await onAll(() => 'systemctl start zookeeper');
     await onAll(() => IS_READY);
