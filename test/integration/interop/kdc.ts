@@ -60,6 +60,13 @@ export class Kdc {
     return new Kdc(directory, port, child);
   }
 
+  /** Adds a principal that logs in with a password. */
+  addUser(name: string, password: string): void {
+    const env = { ...process.env, ...this.environment };
+    const input = `addprinc -pw ${password} ${name}`;
+    execFileSync(join(SBIN, 'kadmin.local'), ['-r', REALM], { env, input, stdio: 'pipe' });
+  }
+
   keytabOf(principal: string): string {
     return keytabIn(this.directory, principal);
   }
