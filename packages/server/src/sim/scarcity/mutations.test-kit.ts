@@ -85,7 +85,7 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     find: 'this.#allowance.isSpent ? Demand.LASTING : 0',
     replace: '0',
     property: /^A server never runs out of disk|^A full server recovers/,
-    firstSeed: 38,
+    firstSeed: 79,
     ...SEEDS,
   },
   {
