@@ -46,26 +46,14 @@ const RUN_AS_THEY_STAND: readonly (readonly [test: string, ...pages: string[]])[
   ['test/system/compose/guide.test.ts', 'docs/guides/compose.md'],
   ['test/integration/console/manual.test.ts', 'docs/guides/console.md'],
   ['test/system/kubernetes/page.ts', 'docs/guides/kubernetes-tutorial.md'],
+  ['test/system/kubernetes/production-part.ts', 'docs/guides/kubernetes.md'],
+  ['test/system/kubernetes/gitops-part.ts', 'docs/guides/gitops.md'],
+  ['test/system/kubernetes/bitnami-part.ts', 'docs/guides/kubernetes-migration.md'],
+  ['test/integration/interop/kerberos-page.test.ts', 'docs/guides/kerberos.md'],
 ];
 /** Tests that run the same commands with their own names and files. */
 const RUN_ALIKE: Readonly<Record<string, readonly string[]>> = {
   'docs/internals/images.md': ['test/system/image/lab.sh', 'test/system/image/release.sh'],
-  'docs/guides/kubernetes-migration.md': [
-    'test/system/kubernetes/bitnami-part.ts',
-    'test/system/kubernetes/release.ts',
-  ],
-  'docs/guides/gitops.md': [
-    'test/system/kubernetes/gitops-part.ts',
-    'test/system/kubernetes/release.ts',
-  ],
-  'docs/guides/kerberos.md': ['test/integration/interop/client-kerberos.test.ts'],
-  'docs/guides/kubernetes.md': [
-    'test/system/kubernetes/production-part.ts',
-    'test/system/kubernetes/release.ts',
-    'test/system/kubernetes/scaling-part.ts',
-    'test/integration/interop/manifests.test.ts',
-    'test/system/image/from-source.sh',
-  ],
 };
 
 test('the commands of each page are run by a test', () => {

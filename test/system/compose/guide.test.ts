@@ -46,7 +46,7 @@ for (const [name, file, commands, preparation] of [
   });
 }
 
-test('only the build of the image is left, which from-source.sh runs for another target', () => {
+test('only the build of the image is left, which from-source.sh runs', () => {
   assert.deepEqual(page.notTaken, [
     'docker build -f deploy/image/Containerfile --target official -t localhost/zabra:official .',
   ]);

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# The first command of docs/guides/kubernetes.md: builds the image from a clean checkout, and starts
-# it. Two images made from Debian's packages and this machine's Node stand in for the public ones,
-# so no registry of images is needed. "docker build" and "docker push" take the arguments of podman.
+# Builds the images from a clean checkout, as the guides to Kubernetes and Compose say, and starts
+# them. Two images made from Debian's packages and this machine's Node stand in for the public
+# ones, so no registry of images is needed. "docker build" takes the arguments of podman.
 set -uo pipefail
 cd "$(dirname "$0")/../../.." || exit 1
 # shellcheck source=test/system/image/lab.sh
@@ -29,10 +29,15 @@ podman build --quiet --tag localhost/node "$LAB/node" >/dev/null
 
 git clone --quiet . "$LAB/checkout"
 cd "$LAB/checkout" || exit 1
-check 'the image builds from source' podman build -f deploy/image/Containerfile --target tutorial \
-  -t "$IMAGE" --pull-never --network host --build-arg NODE_IMAGE=localhost/node \
-  --build-arg DEBIAN_IMAGE=localhost/debian .
+stand_ins='--build-arg NODE_IMAGE=localhost/node --build-arg DEBIAN_IMAGE=localhost/debian'
+for page in kubernetes.md compose.md; do
+  build=$(grep '^docker build ' "docs/guides/$page")
+  check "the image of $page builds from source" \
+    bash -c "podman build --pull-never --network host $stand_ins ${build#docker build }"
+done
 podman run --pull never --detach --name zk-0 --hostname zk-0 --network none "$IMAGE" \
   start-zookeeper --servers=1 >/dev/null
-check 'it serves' wait_for 60 podman exec zk-0 zookeeper-ready --serving 2181
+check 'the image for Kubernetes serves' wait_for 60 podman exec zk-0 zookeeper-ready --serving 2181
+podman run --pull never --detach --name zk1 --network none localhost/zabra:official >/dev/null
+check 'the image for Compose serves' wait_for 60 podman exec zk1 zkCli.sh ls /
 lab_end

@@ -3,17 +3,20 @@
 import { join } from 'node:path';
 import { CACHE, ROOT } from '../../integration/process/server-process.ts';
 import { type Fixture, REGISTRY } from './fixture.ts';
+import { Guide } from './guide.ts';
 import { CHART, Release } from './release.ts';
 import type { Step } from './transcript.ts';
 
 const FIXTURE = join(ROOT, 'test/system/kubernetes/bitnami');
 const MODULES = 'java.se,jdk.unsupported,jdk.management,jdk.crypto.ec';
-const VALUES = join(ROOT, 'deploy/helm/zookeeper/values-bitnami.yaml');
-const TAKE_OVER = `upgrade my ${CHART} -f ${VALUES} --set image.registry=${REGISTRY}`;
+const guide = new Guide('docs/guides/kubernetes-migration.md');
+/** The arguments of helm. */
+const TAKE_OVER = guide.block('helm upgrade', { 'helm upgrade': 'upgrade' });
 
 export async function bitnamiPart(fixture: Fixture): Promise<void> {
   fixture.transcript.begin("From Bitnami's chart, and back", TEXT);
   await pushApacheImage(fixture);
+  fixture.write('own.yaml', 'replicaCount: 3\n');
   await Release.run(fixture, ['my', 'theirs'], 3, async (release) => {
     const { transcript } = fixture;
     await transcript.step('B01', "Apache's servers", async (step) => {
@@ -28,16 +31,17 @@ export async function bitnamiPart(fixture: Fixture): Promise<void> {
       step.matches('with another size', resized.output, /Keep replicaCount at 3/);
     });
     await transcript.step('B03', 'K8: one helm upgrade', async (step) => {
-      await release.helm(step, `${TAKE_OVER},replicaCount=3`);
+      await release.helm(step, TAKE_OVER);
       await runs(step, release, 'Zabra');
       await release.helm(step, 'test my');
     });
     await transcript.step('B04', 'helm rollback', async (step) => {
+      guide.expectAllRun(step);
       await release.helm(step, 'rollback my');
       await runs(step, release, 'Apache');
     });
     await transcript.step('B04a', 'the same upgrade and rollback again', async (step) => {
-      await release.helm(step, `${TAKE_OVER},replicaCount=3`);
+      await release.helm(step, TAKE_OVER);
       await runs(step, release, 'Zabra');
       await release.helm(step, 'test my');
       await release.helm(step, 'rollback my 1');

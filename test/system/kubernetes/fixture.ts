@@ -3,8 +3,9 @@
  * provisioned for claims, and the manifests adapted to this cluster.
  */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { ROOT } from '../../integration/process/server-process.ts';
 import { Shell } from './commands.ts';
 import { Transcript } from './transcript.ts';
 
@@ -32,7 +33,10 @@ export class Fixture {
   constructor(lab: string) {
     this.lab = lab;
     this.folder = join(lab, 'folder');
-    mkdirSync(this.folder, { recursive: true });
+    // The guides' commands run in a checkout.
+    for (const path of ['deploy/helm', 'deploy/kubernetes/production']) {
+      cpSync(join(ROOT, path), join(this.folder, path), { recursive: true });
+    }
     this.shell = new Shell(this.folder);
     this.transcript = new Transcript(this.shell);
   }

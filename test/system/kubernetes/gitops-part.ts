@@ -4,10 +4,12 @@
  */
 
 import { type Fixture, LATE_CLASS, REGISTRY } from './fixture.ts';
+import { Guide } from './guide.ts';
 import { containerOf } from './pods.ts';
 import { CHART, Release, SECONDS_MAX } from './release.ts';
 import type { Step } from './transcript.ts';
 
+const guide = new Guide('docs/guides/gitops.md');
 const VALUES = `image: { registry: ${REGISTRY} }
 persistence: { storageClass: ${LATE_CLASS} }
 backup: { enabled: true, size: 5Gi }
@@ -36,8 +38,8 @@ const render = (sets: string, files = BOTH): string =>
 
 /** The default list of kinds to prune includes claims. */
 async function apply(step: Step, sets: string, files = BOTH): Promise<void> {
-  const prune = 'kubectl -n gitops apply -f - --prune -l app.kubernetes.io/instance=my';
-  await step.command(`set -o pipefail; ${render(sets, files)} | ${prune}`);
+  const command = guide.block('--prune', { '-f values.yaml': `${files} --set ${sets}` });
+  await step.command(`set -o pipefail; ${command}`);
 }
 
 /** The name and UID of each claim that is not being deleted. */
@@ -118,9 +120,11 @@ async function restore(release: Release): Promise<void> {
     }
   });
   await transcript.step('G06', 'C3: a restore without any claim', async (step) => {
-    await release.kubectl(step, "delete job -l 'app.kubernetes.io/component in (claim,restore)'");
+    await step.command(guide.block('kubectl delete'));
     await release.kubectl(step, 'delete pvc -l app.kubernetes.io/component=zookeeper');
     await apply(step, restoring);
+    await step.command(guide.block('kubectl wait'), { secondsMax: SECONDS_MAX });
+    guide.expectAllRun(step);
     const log = await job(step, release, 'restore', 'complete');
     step.matches('the job has written the data', log, /data\/version-2/);
   });
