@@ -209,9 +209,7 @@ function lostLeader(stage: Stage): void {
   };
   const hasQuorum = isQuorum(stage, voters);
   if (hasQuorum) {
-    // A voter without weight is in no quorum. It may learn the result only at its next poll.
-    const weighty = voters.filter((sid) => verifier.weightOf(sid) > 0);
-    const isReplaced = stage.runUntil(() => weighty.every(isServing), limitMs);
+    const isReplaced = stage.runUntil(() => voters.every(isServing), limitMs);
     expectThat(isReplaced, REPLACED, () => stage.describe());
   }
   stage.run(Math.max(0, untilMs - stage.nowMs));
