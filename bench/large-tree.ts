@@ -7,6 +7,7 @@
  *   npm run bench:large-tree -- replay [--znodes N (1000000)] [--rounds N (5)]
  *
  * `replay` measures the time that a million such writes in the log add to a start, beside 0.3.0.
+ * Its floor is the time to read and verify that log without applying it.
  *
  * For `disk`, a round lasts from the end of one snapshot to the end of the next. The server is then
  * killed and started again, which shows the time that the replay of its log adds.
@@ -16,7 +17,9 @@ import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { adler32, JuteWriter, OpCode, ZXID_NONE } from '@zabra/protocol';
-import { snapshotName } from '#server/log/file-names.js';
+import { FileReader } from '#server/io/disk/file-reader.js';
+import { isSegmentName, snapshotName } from '#server/log/file-names.js';
+import { RECORD_BYTES_MAX, SegmentReader } from '#server/log/segment-reader.js';
 import { writeSeal, writeSnapshotHeader } from '#server/log/snapshot-format.js';
 import { TestEnsemble } from '../test/integration/process/ensemble.ts';
 import { type ServerKind, ServerProcess } from '../test/integration/process/server-process.ts';
@@ -127,6 +130,23 @@ async function compareStarts(ours: ServerProcess): Promise<void> {
   console.log(`median ratio: ${median(ratios).toFixed(2)} (target: at most 0.5)`);
 }
 
+const directoryOf = ({ configFile }: ServerProcess): string =>
+  join(dirname(configFile), 'data/version-2');
+
+function secondsToVerifyLog(directory: string, entriesMin: number): number {
+  const startMs = performance.now();
+  const files = new FileReader({ log: directory, snap: directory });
+  const segment = new SegmentReader(files, RECORD_BYTES_MAX);
+  let count = 0;
+  for (const name of files.list('log').filter(isSegmentName)) {
+    segment.open(name);
+    while (segment.next() === 'entry') count++;
+  }
+  files.close();
+  if (count < entriesMin) throw new Error(`The log has ${count} of ${entriesMin} transactions`);
+  return (performance.now() - startMs) / 1000;
+}
+
 async function compareReplays(ours: ServerProcess, ensemble: TestEnsemble): Promise<void> {
   const without = await timeStarts(ours, 'zabra-0.3.0');
   await secondsToStart(ours);
@@ -142,6 +162,9 @@ async function compareReplays(ours: ServerProcess, ensemble: TestEnsemble): Prom
   );
   console.log(`${count} transactions add ${now.toFixed(2)} s; in 0.3.0, ${before.toFixed(2)} s`);
   console.log(`ratio: ${(now / before).toFixed(2)} (target: at most 0.5)`);
+  const floors = withLog.map(() => secondsToVerifyLog(directoryOf(ours), count));
+  const rounds = floors.map((seconds) => seconds.toFixed(2)).join(', ');
+  console.log(`reading and verifying alone: ${median(floors).toFixed(2)} s (${rounds})`);
 }
 
 async function countDiskBytes(server: ServerProcess, ensemble: TestEnsemble): Promise<void> {
@@ -169,6 +192,6 @@ async function countDiskBytes(server: ServerProcess, ensemble: TestEnsemble): Pr
 
 await TestEnsemble.run({ kinds: ['zabra'], extra: mode.extra }, async (ensemble) => {
   const [server] = ensemble.servers as [ServerProcess];
-  writeSnapshot(join(dirname(server.configFile), 'data/version-2'));
+  writeSnapshot(directoryOf(server));
   await mode.run(server, ensemble);
 });
