@@ -58,6 +58,14 @@ const EDITS: readonly Omit<Mutation, 'seeds' | 'hasTiming'>[] = [
     property: /replaces a lost leader/,
   },
   {
+    rule: 'A voter that voted for somebody else is told the result',
+    file: 'zab/election/fast-leader-election.js',
+    find: 'this.#tellDissenters(leader);',
+    replace: '',
+    property: /replaces a lost leader/,
+    firstSeed: 1_602_901,
+  },
+  {
     rule: 'A leader answers a sync only after a quorum has confirmed it',
     file: 'zab/leader/leader-broadcast.js',
     find: 'isEnough || this.#confirmations.isConfirmed(stamp, viaSid)',

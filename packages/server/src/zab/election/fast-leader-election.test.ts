@@ -314,6 +314,20 @@ test('a candidate without weight never wins', () => {
   assert.deepEqual(host.hear(3, looking(3, 9, 1, 9)), []);
 });
 
+test('a Zabra voter that voted for somebody else is told the result at once', () => {
+  const toldAtTheEnd = (isZabra: boolean, connected: number[]): string[] => {
+    const host = started(1, 5);
+    host.hear(3, looking(3, 4), isZabra);
+    host.hear(2, looking(2, 5), true);
+    host.connected = new Set(connected);
+    assert.deepEqual(host.after(200), ['FOLLOWING 2 5 r1 e0']);
+    return host.sent;
+  };
+  assert.deepEqual(toldAtTheEnd(true, [2, 3]), ['3 FOLLOWING 2 5 r1 e0']);
+  assert.deepEqual(toldAtTheEnd(false, [2, 3]), []);
+  assert.deepEqual(toldAtTheEnd(true, [2]), []);
+});
+
 const PENDING = ['server.8=h:1:2', 'server.9=i:1:2', 'server.2=b:1:2'].join('\n');
 
 /** Server 2, with `THREE_TEXT` as its committed configuration and `PENDING` as the proposed one. */

@@ -373,7 +373,22 @@ export class FastLeaderElection {
     this.#settle(candidate);
     const { leader } = candidate;
     this.#host.log('info', 'FastLeaderElection', `Elected sid ${leader} in round ${this.#clock}`);
+    this.#tellDissenters(leader);
     this.#host.onDecided(this.finalVote);
+  }
+
+  /**
+   * A voter that did not vote for the winner cannot conclude from the votes. Without the result, it
+   * would wait for its next poll. Apache members get no message, since they decide after a silence.
+   */
+  #tellDissenters(leader: number): void {
+    const host = this.#host;
+    if (host.isObserver) return;
+    for (const sid of new Set(host.verifiers.flatMap(({ voters }) => voters))) {
+      const hasAgreed = this.#received.get(sid)?.leader === leader;
+      if (hasAgreed || !this.#order.isZabra(sid) || !host.isConnected(sid)) continue;
+      host.sendVote(sid, this.finalVote);
+    }
   }
 
   #settle({ leader, zxid, peerEpoch }: Candidate): void {
