@@ -42,6 +42,25 @@ function withoutLastLogOfEpoch(...lines: string[]): kit.Member {
 describe('the doctor on damaged data', () => {
   it('finds nothing in intact files', () => expectFindings(copy(), []));
 
+  it('judges every snapshot by its content, however many have never been purged', async () => {
+    const member = kit.configure(path.join(root, 'unpurged'), 1);
+    const many = kit.extend([], 1, 105);
+    const zxids = many.map(({ zxid }) => zxid);
+    await kit.writeMember(member, many, zxids);
+    kit.makeApache(member);
+    fs.truncateSync(path.join(member.snap, 'snapshot.100000002'), 100);
+    const { findings } = await examine(member.file, {
+      flags: [],
+      environment: {},
+      isStopped: true,
+    });
+    const found = findings.list.filter(({ code }) => SUBJECTS.test(code));
+    assert.deepEqual(
+      found.map(({ code, sentence }) => [code, sentence]),
+      [['SNAPSHOT-DAMAGED', 'snapshot.100000002']],
+    );
+  });
+
   it('detects a missing log file by its link, and reports if auto-repair applies', async () => {
     await expectFindings(
       withoutLastLogOfEpoch(),

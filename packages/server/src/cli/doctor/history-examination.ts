@@ -14,13 +14,9 @@ import { whyMergeUnfinished } from '../../host/merge-mark.ts';
 import type { DiskReader, DiskRequest } from '../../log/disk.ts';
 import { compressionOfName } from '../../log/file-names.ts';
 import { readIntent } from '../../log/intent.ts';
+import { passesQuickTest } from '../../log/snapshot-source.ts';
 import type { StorageFailure } from '../../log/storage-types.ts';
-import {
-  plausibleSnapshots,
-  type Survey,
-  surveyDirectories,
-  wrongDirectories,
-} from '../../log/survey.ts';
+import { type Survey, surveyDirectories, wrongDirectories } from '../../log/survey.ts';
 import { readWatermark } from '../../log/watermark.ts';
 import { DryRunDisk, OfflineStore, type StoreOptions } from '../../offline/offline-store.ts';
 import { ReadProgress } from '../../offline/read-progress.ts';
@@ -45,7 +41,6 @@ const REPAIRS =
   'This member will repair the damage with data from the leader when it starts. If most members ' +
   'are damaged, use zabra recover --merge';
 const DOES_NOT_REPAIR = 'This member will not repair the damage automatically when it starts';
-const PLAUSIBLE_MAX = 100;
 /** Three quarters of the maximum. */
 const EPOCH_HIGH = Math.floor((EPOCH_MAX / 4) * 3);
 /** The file names that servers generate. */
@@ -117,7 +112,7 @@ type FirstSight = ReturnType<typeof lookAround>;
 /** Checks that precede the trial recovery. `usable` lists the snapshots that look complete. */
 function lookAround(reader: DiskReader, isLive: boolean) {
   const survey = surveyDirectories(reader);
-  const usable = new Set(plausibleSnapshots(reader, survey.snapshots, PLAUSIBLE_MAX));
+  const usable = new Set(survey.snapshots.filter(({ name }) => passesQuickTest(reader, name)));
   return { isLive, survey, usable, hasWatermark: readWatermark(reader) !== null };
 }
 
