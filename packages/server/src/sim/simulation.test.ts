@@ -53,13 +53,13 @@ describe('simulate', () => {
     assert.ok(plan.changes.everyUs > 0 && plan.hierarchy.groups.length > 0);
   });
 
-  it('helps a lost server while the others change their epoch (seed 59555226781)', () => {
+  it('helps only the servers that know no current address (seed 59555226781)', () => {
     const helped: string[] = [];
     const onLine = (_atUs: number, where: string, what: string): void => {
       if (where === 'simulation') helped.push(...(what.match(/(?<=^tells server )\d+/) ?? []));
     };
     assert.equal(simulate(59_555_226_781, { onLine }).failure, null);
-    assert.deepEqual(helped, ['3']);
+    assert.deepEqual(helped, ['2', '3']);
   });
 
   it('assigns no second history id if a leader did not propagate the first (seed 1660)', () => {
