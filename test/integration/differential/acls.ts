@@ -32,11 +32,16 @@ export const GOOD_CREDENTIALS: readonly Credential[] = [
   { scheme: 'ip', auth: null },
 ];
 
-/** Identities that appear in no ACL here, so it does not matter when they take effect. */
-export const NOISE_CREDENTIALS: readonly Credential[] = [
-  { scheme: 'digest', auth: 'noise:1' },
-  { scheme: 'ip', auth: '' },
-];
+/**
+ * An identity that no ACL names yet, so it does not matter when it takes effect. `serial` must be
+ * new, because the scheme `auth` copies a connection's digests into an ACL.
+ */
+export function noiseCredential(prng: Prng, serial: number): Credential {
+  return prng.pick([
+    { scheme: 'digest', auth: `noise${serial}:1` },
+    { scheme: 'ip', auth: '' },
+  ]);
+}
 
 export const BAD_CREDENTIALS: readonly Credential[] = [
   { scheme: 'digest', auth: null },

@@ -104,4 +104,22 @@ describe('the generator', () => {
     });
     assert.ok(seen.size > 0);
   });
+
+  it('sends a digest behind other requests only if no ACL can name it yet', () => {
+    let lateCount = 0;
+    for (let seed = 0; seed < SEEDS; seed++) {
+      const used = new Set<unknown>();
+      for (const { requests } of programOf(seed, '3.10.0').flatMap(partsOfStep)) {
+        requests.forEach(({ opcode, fields: [, scheme, auth] }, index) => {
+          if (opcode !== OpCode.auth || scheme?.v !== 'digest') return;
+          if (requests.slice(0, index).some((earlier) => earlier.opcode !== OpCode.auth)) {
+            assert.ok(!used.has(auth?.v), `seed ${seed}: ${auth?.v}`);
+            lateCount++;
+          }
+          used.add(auth?.v);
+        });
+      }
+    }
+    assert.ok(lateCount > 0);
+  });
 });

@@ -5,7 +5,7 @@
  */
 
 import { isEphemeralMode, isSequentialMode, OpCode, type Prng, Xid } from '@zabra/protocol';
-import { BAD_CREDENTIALS, type Credential, GOOD_CREDENTIALS, NOISE_CREDENTIALS } from './acls.ts';
+import { BAD_CREDENTIALS, type Credential, GOOD_CREDENTIALS, noiseCredential } from './acls.ts';
 import type { ApachePeer } from './apache-peer.ts';
 import { isBarred } from './barred.ts';
 import { mustBeLast, mustStandAlone } from './batch-rules.ts';
@@ -161,7 +161,7 @@ export class Generator {
       }
       requests.push(request);
       if (mustBeLast(request)) break;
-      if (prng.chance(1, 60)) requests.push(this.#auth(prng.pick(NOISE_CREDENTIALS)));
+      if (prng.chance(1, 60)) requests.push(this.#auth(noiseCredential(prng, this.#authXid)));
     }
     this.#push(slot, requests);
   }
