@@ -5,6 +5,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { snapshotName } from '../../log/file-names.ts';
 import { loadHistory } from '../../offline/stored-history.ts';
 import * as kit from '../recover/merge.test-kit.ts';
 import { examine } from './doctor.ts';
@@ -26,8 +27,13 @@ function copy(...lines: string[]): kit.Member {
   return member;
 }
 
-async function expectFindings({ file }: kit.Member, codes: FindingCode[], says = /(?:)/) {
-  const { findings } = await examine(file, { flags: [], environment: {}, isStopped: false });
+async function expectFindings(
+  { file }: kit.Member,
+  codes: FindingCode[],
+  says = /(?:)/,
+  isStopped = false,
+) {
+  const { findings } = await examine(file, { flags: [], environment: {}, isStopped });
   const found = findings.list.filter(({ code }) => SUBJECTS.test(code));
   assert.deepEqual(found.map(({ code }) => code).sort(), codes);
   assert.match(found.map(({ sentence }) => sentence).join('\n'), says);
@@ -49,17 +55,24 @@ describe('the doctor on damaged data', () => {
     await kit.writeMember(member, many, zxids);
     kit.makeApache(member);
     fs.truncateSync(path.join(member.snap, 'snapshot.100000002'), 100);
-    const { findings } = await examine(member.file, {
-      flags: [],
-      environment: {},
-      isStopped: true,
-    });
-    const found = findings.list.filter(({ code }) => SUBJECTS.test(code));
-    assert.deepEqual(
-      found.map(({ code, sentence }) => [code, sentence]),
-      [['SNAPSHOT-DAMAGED', 'snapshot.100000002']],
-    );
+    await expectFindings(member, ['SNAPSHOT-DAMAGED'], /^snapshot\.100000002$/, true);
   });
+
+  for (const [nth, codes] of [
+    [3, ['SNAPSHOT-DAMAGED']],
+    [4, ['SNAPSHOT-DAMAGED']],
+    [5, ['FILE-DAMAGED', 'SNAPSHOT-DAMAGED']],
+  ] as const) {
+    it(`judges a cut snapshot of transaction ${nth} when Apache logged four`, async () => {
+      const member = kit.configure(path.join(root, `migrated-${nth}`), 1);
+      const { zxid } = txn(nth - 1);
+      await kit.writeMember(member, txns.slice(0, 4), [zxid]);
+      kit.makeApache(member);
+      await kit.writeMember(member, txns.slice(4, 6), [zxid]);
+      fs.truncateSync(path.join(member.snap, snapshotName(zxid)), 100);
+      await expectFindings(member, [...codes], /snapshot/, true);
+    });
+  }
 
   it('detects a missing log file by its link, and reports if auto-repair applies', async () => {
     await expectFindings(

@@ -48,9 +48,8 @@ export class FileExamination {
       const next = file.zxid >= wholeSinceZxid ? segments[index + 1] : undefined;
       this.#examine('log', file.name, () => this.#logFault(file, file.zxid >= ownSinceZxid, next));
     }
-    for (const { name, zxid } of snapshots) {
-      const isOwn = ownSinceZxid !== ZXID_MAX && zxid >= ownSinceZxid - 1;
-      this.#examine('snap', name, () => this.#snapshotFault(name, isOwn));
+    for (const file of snapshots) {
+      this.#examine('snap', file.name, () => this.#snapshotFault(file, ownSinceZxid));
     }
     this.#examineSideFiles(ownSinceZxid !== ZXID_MAX && !isLive);
   }
@@ -113,15 +112,15 @@ export class FileExamination {
     return null;
   }
 
-  /** Apache writes a snapshot under its final name, so one may be incomplete. */
-  #snapshotFault(name: string, isOwn: boolean): string | null {
-    const fault = checkFile(
-      this.#reader,
-      'snap',
-      name,
-      new SnapshotFileCheck(this.#reader, name, isOwn),
-    );
-    if (fault === null || isOwn) return fault;
+  /**
+   * Apache writes a snapshot under its final name, so one may be incomplete. Either server may have
+   * written the snapshot just before `ownSinceZxid`. The scrub judges it in the same way.
+   */
+  #snapshotFault({ name, zxid }: NamedFile, ownSinceZxid: number): string | null {
+    const mayBeOwn = ownSinceZxid !== ZXID_MAX && zxid >= ownSinceZxid - 1;
+    const check = new SnapshotFileCheck(this.#reader, name, mayBeOwn);
+    const fault = checkFile(this.#reader, 'snap', name, check);
+    if (fault === null || zxid >= ownSinceZxid) return fault;
     const isCut = compressionOfName(name) !== 'none' && fault.includes('cut off');
     return isCut || !passesQuickTest(this.#reader, name) ? null : fault;
   }

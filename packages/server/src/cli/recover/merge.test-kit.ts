@@ -77,7 +77,7 @@ export function digestOf(state: ReplicatedState): string {
   return `${hi >>> 0}:${lo >>> 0}`;
 }
 
-/** Writes the files of a server that has logged `txns` and shut down cleanly. */
+/** Writes or continues the files of a server that has logged `txns` and shut down cleanly. */
 export async function writeMember(
   { settings }: Member,
   txns: readonly Txn[],
@@ -97,7 +97,7 @@ export async function writeMember(
     }
   };
   await store.recover();
-  await snapshot(0);
+  if (storage.snapshotZxid < 0) await snapshot(0);
   for (const { zxid, bytes } of txns) {
     if (epochOf(zxid) > storage.currentEpoch) {
       await store.fulfil(storage.syncBeforeLeading());
