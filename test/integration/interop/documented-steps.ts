@@ -10,13 +10,10 @@
 
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { promisify } from 'node:util';
 
 /** Inside of a list, a block is indented. */
 const STEP = /^( *)<!-- step: ([a-z-]+) -->\n *```sh\n([^]*?)\n *```$/gm;
 const STEP_MS_MAX = 90_000;
-
-const run = promisify(execFile);
 
 export class DocumentedSteps {
   readonly #steps: ReadonlyMap<string, string>;
@@ -36,19 +33,20 @@ export class DocumentedSteps {
     return [...this.#steps.keys()];
   }
 
-  /** Runs a step and returns its output. If a command fails, throws with the full output. */
-  async run(name: string, variables: Readonly<Record<string, string>>): Promise<string> {
+  /** Runs a step and returns its output. Throws, with all output, unless it exits with `code`. */
+  async run(name: string, variables: Readonly<Record<string, string>>, code = 0): Promise<string> {
     const commands = this.#steps.get(name);
     if (commands === undefined) throw new Error(`The document has no step "${name}"`);
     this.done.add(name);
     const env = { ...process.env, ...variables };
-    try {
-      const options = { env, timeout: STEP_MS_MAX };
-      const { stdout } = await run('bash', ['-euo', 'pipefail', '-c', commands], options);
-      return stdout;
-    } catch (error) {
-      const { stdout = '', stderr = '' } = error as { stdout?: string; stderr?: string };
-      throw new Error(`Step "${name}" failed:\n${commands}\n${stdout}${stderr}`, { cause: error });
-    }
+    const options = { env, timeout: STEP_MS_MAX };
+    const [ended, stdout, stderr] = await new Promise<[unknown, string, string]>((resolve) => {
+      execFile('bash', ['-euo', 'pipefail', '-c', commands], options, (error, ...output) =>
+        resolve([error === null ? 0 : (error.code ?? error.signal), ...output]),
+      );
+    });
+    if (ended === code) return stdout;
+    const output = `${commands}\n${stdout}${stderr}`;
+    throw new Error(`Step "${name}" ended with ${ended} instead of ${code}:\n${output}`);
   }
 }

@@ -4,12 +4,14 @@
  * stops any process that is left after a test.
  */
 
+import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { askSrvr } from '../process/four-letter-word.ts';
 import { classPathOf, ROOT, type ServerKind } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 import type { DocumentedSteps } from './documented-steps.ts';
+import { incompleteSnapshots } from './incomplete-snapshots.ts';
 
 export class ExchangedServer {
   readonly configFile: string;
@@ -44,7 +46,22 @@ export class ExchangedServer {
 
   async run(...steps: readonly string[]): Promise<string> {
     let said = '';
-    for (const step of steps) said += await this.#steps.run(step, this.#variables);
+    for (const step of steps) {
+      if (step === 'check-stopped') said += await this.#checkStopped();
+      else said += await this.#steps.run(step, this.#variables);
+    }
+    return said;
+  }
+
+  /** The doctor must warn of each snapshot that Apache did not finish, and of nothing else. */
+  async #checkStopped(): Promise<string> {
+    const names = incompleteSnapshots(this.dataDir);
+    const said = await this.#steps.run('check-stopped', this.#variables, names.length > 0 ? 1 : 0);
+    const warnings = [...said.matchAll(/^warning +(\S+)\n +(.*)$/gm)];
+    assert.deepEqual(
+      warnings.map(([, code, sentence]) => `${code} ${sentence}`).sort(),
+      names.map((name) => `SNAPSHOT-DAMAGED ${name}`).sort(),
+    );
     return said;
   }
 

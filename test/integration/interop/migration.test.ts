@@ -3,7 +3,8 @@
  * under a steady load of writers, lock holders, watchers and ephemerals, are replaced by Zabra one
  * at a time on the same data directories. For the newest version, the migration is then reversed.
  * No acknowledged write may be lost, no session may expire, the watch guarantees must hold, and all
- * members must have the same data at the end.
+ * members must have the same data at the end. The first server that is replaced has an unfinished
+ * snapshot of its last transaction.
  */
 
 import assert from 'node:assert/strict';
@@ -17,6 +18,7 @@ import { waitFor } from '../process/wait-for.ts';
 import { runScript } from './client-script.ts';
 import { DocumentedSteps } from './documented-steps.ts';
 import { ExchangedServer } from './exchanged-server.ts';
+import { interruptSnapshot } from './incomplete-snapshots.ts';
 import { assertSameContents } from './member-contents.ts';
 import { CACHE } from './with-ensemble.ts';
 
@@ -25,8 +27,20 @@ const DRILL_MS_MAX = 400_000;
 /** The number of writes that every register must get between two server replacements. */
 const WRITES_BETWEEN = 20;
 
-const TO_ZABRA = ['check', 'stop-apache', 'check-stopped', 'start-zabra', 'wait', 'look'];
-const TO_APACHE = ['stop-zabra', 'check-stopped', 'start-apache', 'wait', 'look'];
+type Exchange = (server: ExchangedServer, isFirst: boolean) => Promise<string>;
+
+const toZabra: Exchange = async (server, isFirst) => {
+  const said = await server.run('check', 'stop-apache', 'check-stopped');
+  if (isFirst) {
+    const zxid = [...said.matchAll(/^history +zxid 0x([0-9a-f]+)/gm)].at(-1)?.[1];
+    interruptSnapshot(server.dataDir, zxid ?? assert.fail(said));
+    await server.run('check-stopped');
+  }
+  return server.run('start-zabra', 'wait', 'look');
+};
+
+const toApache: Exchange = (server) =>
+  server.run('stop-zabra', 'check-stopped', 'start-apache', 'wait', 'look');
 
 class Drill {
   readonly servers: readonly ExchangedServer[];
@@ -38,12 +52,12 @@ class Drill {
   }
 
   /** Replaces the followers, then the leader. Writes must progress before and after each one. */
-  async exchangeAll(steps: readonly string[], isNew: (version: string) => boolean): Promise<void> {
+  async exchangeAll(exchange: Exchange, isNew: (version: string) => boolean): Promise<void> {
     for (let count = 0; count < this.servers.length; count++) {
       await this.load.progress(WRITES_BETWEEN);
       const server = await this.#next(isNew);
       const startedMs = performance.now();
-      const said = await server.run(...steps);
+      const said = await exchange(server, count === 0);
       const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
       process.stderr.write(`exchanged ${server.clientPort} in ${seconds} s\n`);
       assertDigests(said, this.servers.length);
@@ -99,9 +113,9 @@ async function drill(apache: ServerKind, comesBack: boolean): Promise<void> {
       [join(ROOT, 'test/integration/interop/drill_load.py'), ensemble.connectString],
       { PYTHONPATH: join(CACHE, 'kazoo-2.10.0') },
       async () => {
-        await exchange.exchangeAll(TO_ZABRA, isZabra);
+        await exchange.exchangeAll(toZabra, isZabra);
         if (!comesBack) return;
-        await exchange.exchangeAll(TO_APACHE, (version) => !isZabra(version));
+        await exchange.exchangeAll(toApache, (version) => !isZabra(version));
       },
       DRILL_MS_MAX,
     );
