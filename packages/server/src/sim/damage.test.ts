@@ -212,6 +212,20 @@ it('three damaged members wait and change no file', () => {
   assert.ok(drill.sids.every((sid) => drill.hasSaid(sid, 'zabra recover --merge')));
 });
 
+it('voters with empty volumes step down for a damaged observer that has data', () => {
+  const drill = new DamageDrill({ observerCount: 1 });
+  drill.killAll();
+  drill.damage(4, 'last log of an epoch', 'deleted');
+  drill.dismissCheckers();
+  for (const sid of [1, 2, 3]) drill.wipe(sid);
+  drill.start(1, 2, 3);
+  drill.waitFor('a leader', () => drill.leader() > 0);
+  drill.start(4);
+  drill.run(10_000);
+  assert.equal(drill.leader(), -1);
+  assert.equal(drill.metric(4, 'zabra_damaged'), 1);
+});
+
 it('a member whose log directory is lost is repaired', () => {
   const drill = new DamageDrill();
   const { one } = rolesOf(drill);
@@ -273,6 +287,7 @@ describe('seeds with disk damage that once failed', () => {
     [1845, 'only refused writes follow a divergence'],
     [2843, 'an observer with a higher acceptedEpoch goes past its master to the leader'],
     [3031, 'followers do not take the snapshot of a leader that they dispute'],
+    [279_357_159_866, 'a damaged observer does not stop an ensemble that nobody has written to'],
     [308_978_642_202, 'a leader diverges only after a paused member has rejoined'],
   ];
   for (const [seed, what] of rows) {

@@ -4,7 +4,7 @@
  * for a candidate whose log contains all the transactions that this server may have acknowledged.
  */
 
-import { COUNTER_MAX, makeZxid, zxidToHex } from '@zabra/protocol';
+import { COUNTER_MAX, counterOf, makeZxid, zxidToHex } from '@zabra/protocol';
 import { Standing } from '../../ops/digest-agreement.ts';
 import type { ToldHistory } from '../../zab/other-histories.ts';
 import { hasQuorumOfAll } from '../../zab/quorum-verifier.ts';
@@ -53,11 +53,18 @@ export class Candidacy {
   /**
    * The history that a damaged member advertises, so that members without data do not replace it.
    * If anything was committed, it reports client writes, at a zxid that conflicts with no other.
+   *
+   * Voters store the ID with their first transaction, and until then may replace it without asking
+   * an observer. An observer that knows of no transaction therefore reports no ID.
    */
   damagedHistory(zxidMin: number): ToldHistory {
     const { historyId: id, committedZxid, currentEpoch } = this.#parts.server.disk;
     const mayHaveData = (id === 0 ? zxidMin : committedZxid) > 0;
-    return { id, since: mayHaveData ? makeZxid(currentEpoch, COUNTER_MAX) : 0 };
+    const mayBeReplaced = this.#parts.membership.isObserver && counterOf(zxidMin) === 0;
+    return {
+      id: mayBeReplaced ? 0 : id,
+      since: mayHaveData ? makeZxid(currentEpoch, COUNTER_MAX) : 0,
+    };
   }
 
   onLooking(): void {
