@@ -15,6 +15,7 @@ import { hex } from '../../offline/archive/manifest.ts';
 import type { EnsembleConfig, Member } from '../../zab/ensemble-config.ts';
 import type { Deadline } from '../deadline.ts';
 import { parseZxid } from '../four-letter-word.ts';
+import { fullDiskError } from './full-disk-error.ts';
 import { learnedMembers, type RecorderOptions, writeFiles } from './recorder-files.ts';
 
 const TAIL_LINES = 20;
@@ -25,8 +26,6 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 const ZNODE_BYTES_MAX = 2 ** 29;
 /** The end of a server's message about a full disk. The user cannot configure this server. */
 const SERVER_DISK_ADVICE = /(?<=Enlarge the disk), or set autopurge.*/g;
-const FULL_DISK = /\b(?:ENOSPC|EDQUOT)\b/;
-const LOG_PREFIX = /^.*?(?:\] - |, exiting: )/;
 
 export class Recorder {
   /** The members at its start. It cannot find a leader unless one of them answers. */
@@ -80,9 +79,8 @@ export class Recorder {
 
   /** Adds the last lines of its log to `failure`, or only the error if a full disk stopped it. */
   explain(failure: string): string {
-    const full = this.hasExited ? this.#log.findLast((line) => FULL_DISK.test(line)) : undefined;
-    if (full === undefined) return [failure, ...this.#log].join('\n  ');
-    return `${failure}: ${full.replace(LOG_PREFIX, '')}`;
+    const full = this.hasExited ? fullDiskError(this.#log) : undefined;
+    return full === undefined ? [failure, ...this.#log].join('\n  ') : `${failure}: ${full}`;
   }
 
   /** Null while the recorder does not respond. */
