@@ -21,6 +21,8 @@ import { programIn } from './releases.ts';
 import { rootOf } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
+const OLD_PROGRAM = programIn(rootOf('zabra-0.2.0'));
+
 function flipBit(file: string, at: number): void {
   const bytes = fs.readFileSync(file);
   fs.writeFileSync(file, bytes.fill((bytes[at] ?? 0) ^ 1, at, at + 1));
@@ -277,7 +279,7 @@ it('a schedule directory from 0.2.0 is readable, and kept when the schedule resu
     async (ensemble, client) => {
       const [servers, to] = [ensemble.connectString(1), join(ensemble.directory, 'log')];
       const args = ['snapshot', 'save', servers, to, '--schedule', '1h'];
-      const old = new Program(process.execPath, [programIn(rootOf('zabra-0.2.0')), ...args]);
+      const old = new Program(process.execPath, [OLD_PROGRAM, ...args]);
       await old.until(/snapshot of 0x/, DEADLINE_MS);
       await createMany(client, '/old', 10);
       const moment = `0x${client.lastZxid.toString(16)}`;

@@ -113,7 +113,10 @@ export class ServerProcess {
   }
 }
 
-/** The source tree of this checkout or of an earlier release. */
+/**
+ * The source tree of this checkout or of an earlier release. Building a release blocks this process
+ * for longer than a session timeout, so make the first call before any client connects.
+ */
 export function rootOf(kind: 'zabra' | Release): string {
   return kind === 'zabra' ? ROOT : releaseRoot(kind, ROOT);
 }
