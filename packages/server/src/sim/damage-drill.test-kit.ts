@@ -50,7 +50,7 @@ export class DamageDrill extends Drill {
       this.start();
       this.settle();
       this.writeSome();
-      if (epoch <= 2) for (const sid of this.sids) this.#snapshot(sid);
+      if (epoch <= 2) for (const sid of this.sids) this.snapshot(sid);
     }
     this.run(QUIET_MS);
     this.forget();
@@ -86,6 +86,14 @@ export class DamageDrill extends Drill {
     assert.ok(this.write(this.leader(), WRITES, path), this.state());
     this.#paths.push(`${path}-${WRITES - 1}`);
     this.settle();
+  }
+
+  snapshot(sid: number): void {
+    let isDone = false;
+    this.peer(sid).admin.takeSnapshot(() => {
+      isDone = true;
+    });
+    this.waitFor('a snapshot', () => isDone);
   }
 
   /** Asserts that every serving member has every acknowledged write. */
@@ -164,13 +172,5 @@ export class DamageDrill extends Drill {
     });
     disk.submit({ kind: 'replace', directory: 'snap', name: INTENT_FILE, bytes, token: 0 });
     this.run(10);
-  }
-
-  #snapshot(sid: number): void {
-    let isDone = false;
-    this.peer(sid).admin.takeSnapshot(() => {
-      isDone = true;
-    });
-    this.waitFor('a snapshot', () => isDone);
   }
 }

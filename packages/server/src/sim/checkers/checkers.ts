@@ -59,6 +59,7 @@ export class Checkers {
     this.sessions = new Sessions(this.ledger);
     this.#quorumWire = new QuorumWire(this.ledger, this.durability);
     this.#electionWire = new ElectionWire(
+      this.ledger,
       (sid, version) => this.#onClaimed(sid, version),
       (sid) => this.durability.wasDamaged(sid),
     );

@@ -17,6 +17,7 @@ import {
 } from '@zabra/protocol';
 import type { Endpoint } from '../world/sim-net.ts';
 import type { DurableHistory } from './durable-history.ts';
+import type { Ledger } from './ledger.ts';
 import { expectThat } from './violation.ts';
 
 const PROPERTY = 'A member votes for itself with the epoch and zxid on its disk';
@@ -31,22 +32,28 @@ interface Ear {
 }
 
 export class ElectionWire {
+  readonly #ledger: Ledger;
   readonly #onClaimed: OnClaimed;
   readonly #ears = new Map<Endpoint, Ear>();
-  /** By sid: `epoch/zxid` of every state that its disk was in since its process began. */
-  readonly #states = new Map<number, Set<string>>();
+  /** By sid and epoch: every zxid at which its disk has ended since its process began. */
+  readonly #states = new Map<number, Map<number, Set<number>>>();
   /** Sids whose disk has no transaction. */
   readonly #isBare = new Set<number>();
   readonly #wasDamaged: (sid: number) => boolean;
 
   /** The claims of a damaged member are checked on the quorum port, where they take effect. */
-  constructor(onClaimed: OnClaimed, wasDamaged: (sid: number) => boolean = () => false) {
+  constructor(
+    ledger: Ledger,
+    onClaimed: OnClaimed,
+    wasDamaged: (sid: number) => boolean = () => false,
+  ) {
+    this.#ledger = ledger;
     this.#wasDamaged = wasDamaged;
     this.#onClaimed = onClaimed;
   }
 
   onStarted(sid: number, history: DurableHistory): void {
-    this.#states.set(sid, new Set());
+    this.#states.set(sid, new Map());
     this.onDisk(sid, history);
   }
 
@@ -54,7 +61,8 @@ export class ElectionWire {
   onDisk(sid: number, { currentEpoch, lastZxid }: DurableHistory): void {
     if (lastZxid <= 0) this.#isBare.add(sid);
     else this.#isBare.delete(sid);
-    this.#states.get(sid)?.add(`${currentEpoch}/${lastZxid}`);
+    const ends = this.#states.get(sid);
+    ends?.set(currentEpoch, (ends.get(currentEpoch) ?? new Set<number>()).add(lastZxid));
   }
 
   /** Called for bytes sent on an election connection. */
@@ -93,8 +101,9 @@ export class ElectionWire {
     const { peerEpoch, zxid } = vote;
     // A member without transactions may discard its epoch in favor of a member that has data.
     if (peerEpoch === 0 && zxid === 0 && this.#isBare.has(sid)) return;
+    const ends = [...(this.#states.get(sid)?.get(peerEpoch) ?? [])];
     expectThat(
-      this.#states.get(sid)?.has(`${peerEpoch}/${zxid}`) ?? false,
+      ends.some((end) => this.#ledger.isEndOf(zxid, end)),
       PROPERTY,
       () => `server ${sid} votes for epoch ${peerEpoch}, zxid ${zxidToHex(zxid)}`,
     );

@@ -107,6 +107,16 @@ export class Ledger {
     return this.#committed[lastUpTo(this.#committed, zxid)]?.zxid as number;
   }
 
+  /**
+   * Whether a server whose disk ends at `lastZxid` may report `zxid` as the end of its history. A
+   * snapshot at e:0 adds no transaction, so the zxid at which the history ended before still holds.
+   */
+  isEndOf(zxid: number, lastZxid: number): boolean {
+    if (zxid >= lastZxid || counterOf(lastZxid) > 0) return zxid === lastZxid;
+    const lastTxn = this.committedUpTo(lastZxid);
+    return zxid === lastTxn || (zxid > lastTxn && counterOf(zxid) === 0);
+  }
+
   isCommitted(zxid: number): boolean {
     return this.committedUpTo(zxid) === zxid;
   }

@@ -153,7 +153,7 @@ export class QuorumWire {
         expectThat(history.acceptedEpoch >= c.epoch, SPEAK, () => `${where()} to epoch ${c.epoch}`);
         const { lastZxid } = history;
         const held = () => `${where()}, its disk ends at ${zxidToHex(lastZxid)}`;
-        expectThat(zxid === 0 || zxid === lastZxid, SPEAK, held);
+        expectThat(zxid === 0 || this.#ledger.isEndOf(zxid, lastZxid), SPEAK, held);
         // A learner may discard a never-committed history in favor of a member that has data.
         // An observer is in no quorum, so nothing depends on its history.
         const isFree = c.isObserver || this.#ledger.committedUpTo(Math.max(lastZxid, 0)) === 0;
