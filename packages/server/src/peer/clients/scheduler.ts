@@ -47,6 +47,8 @@ export class Scheduler {
   #servedAtMs = Number.NEGATIVE_INFINITY;
   /** The parked connection whose turn it is. */
   #serving: ClientConnection | null = null;
+  /** Output was short at the last visit, so any freed room goes to those that have waited. */
+  #isRoomPromised = false;
   /** The closed connection whose last requests are being processed; they cannot wait. */
   #leaving: ClientConnection | null = null;
 
@@ -88,13 +90,11 @@ export class Scheduler {
       return;
     }
     this.#server.stats.slowReaderCount++;
-    this.#server.log(
-      'warn',
-      'NIOServerCnxn',
-      `Closing ${connection.address}: its unsent output (${outputBytes} bytes) exceeds the ` +
-        `limit of ${this.#outputBytesMax} bytes. The client reads too slowly or requested too ` +
-        'large a reply. To allow more, raise zabra.clientOutputBytesMax',
-    );
+    const what = `Closing ${connection.address}: its unsent output (${outputBytes} bytes)`;
+    const limit = `exceeds the limit of ${this.#outputBytesMax} bytes`;
+    const why = 'The client reads too slowly or requested too large a reply';
+    const remedy = 'To allow more, raise zabra.clientOutputBytesMax';
+    this.#server.log('warn', 'NIOServerCnxn', `${what} ${limit}. ${why}. ${remedy}`);
     connection.closeNow();
   }
 
@@ -121,7 +121,7 @@ export class Scheduler {
 
   /** Why the connection may not cause work now. */
   whyNoReply(connection: ClientConnection): number {
-    const isShort = this.#ledger.isOutputShort;
+    const isShort = this.#ledger.isOutputShort || this.#isRoomPromised;
     if (connection.outputBytes > UNREAD_BYTES) return Wait.UNREAD;
     if (connection === this.#leaving) return Wait.NONE;
     if (connection.excessWork > 0) return Wait.SHARE;
@@ -219,6 +219,10 @@ export class Scheduler {
     const untold = parked.find(({ wait }) => wait === Wait.EVENTS);
     if (untold !== undefined) state.catchUp(untold);
     for (const connection of parked) this.#visit(connection, answer);
+    const isShort = this.#ledger.isOutputShort || (this.#isRoomPromised && !isDue);
+    this.#isRoomPromised = isShort && this.#parked.some(({ wait }) => wait >= Wait.SHARE);
+    // Those that were served go last now, because the clock is about to cancel a small debt.
+    if (this.#isRoomPromised) this.#parked.sort((a, b) => markOf(a) - markOf(b));
     if (isDue && this.#budget < SHARE_WORK) this.#servedAtMs = nowMs;
     for (const { wait, bytes } of this.#parked) {
       // A socket may accept all output at once, in which case no drain event follows.
@@ -269,15 +273,14 @@ export class Scheduler {
   }
 
   #run(connection: ClientConnection, answer: Answer): void {
-    const { reader } = connection;
     answer(connection);
     if (connection.wait === Wait.NONE && connection.state === 'open') {
-      const why =
-        this.#whyUnread(connection) || (reader.bytesHeld > 0 ? this.whyNoReply(connection) : 0);
+      const hasInput = connection.reader.bytesHeld > 0;
+      const why = this.#whyUnread(connection) || (hasInput ? this.whyNoReply(connection) : 0);
       if (why !== Wait.NONE) this.park(connection, why);
       else {
         this.#setSocket(connection);
-        reader.resume();
+        connection.reader.resume();
       }
     }
     this.afterInput(connection);
@@ -296,9 +299,8 @@ export class Scheduler {
     const isAsking = queue.peek(queue.length - 1)?.kind === 'asked';
     const why = this.#whyHeld(connection);
     if (why !== Wait.NONE) return why;
-    const mustWait =
-      isAsking || this.#admission.mustWait(connection) || !this.#hasGrant(connection);
-    return mustWait ? Wait.QUEUE : Wait.NONE;
+    if (isAsking || this.#admission.mustWait(connection)) return Wait.QUEUE;
+    return this.#hasGrant(connection) ? Wait.NONE : Wait.QUEUE;
   }
 
   /** A request that takes several reads needs room for all of it first. */

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { OpCode, writeStringVector } from '@zabra/protocol';
+import { WAIT_PART } from '../../ops/base/tuning.ts';
 import {
   create,
   exists,
@@ -43,6 +44,29 @@ it('a large reply is refused while the output has no room for it', () => {
   slow.startReading();
   assert.equal(fixture.ask(readMany(12)), 'OK');
 });
+
+for (const bytes of [30_000, 100_000, 1_000_000]) {
+  it(`clients take turns while the output has room for only one reply of ${bytes} bytes`, () => {
+    const fixture = new OverloadFixture({ maxClientCnxns: 0 });
+    const { ledger } = fixture.server.overload;
+    assert.equal(fixture.ask(create('/read', bytes)), 'OK');
+    fixture.setLimit(256 * MIB, 0);
+    while (ledger.movingOutputBytes + bytes < ledger.caps.bufferBytes * WAIT_PART) {
+      const slow = fixture.client();
+      slow.stopReading();
+      slow.getData(1, '/read');
+      fixture.run();
+    }
+    const clients = [fixture.client(), fixture.client(), fixture.client()];
+    for (const client of clients) for (let xid = 1; xid <= 20; xid++) client.getData(xid, '/read');
+    for (let turn = 0; turn < 12; turn++) fixture.turn();
+    const counts = clients.map((client) => client.xids().length);
+    assert.ok(
+      counts.every((count) => count >= 3 && count <= 5),
+      counts.join(),
+    );
+  });
+}
 
 it('the log names the limit that a multiRead has exceeded', () => {
   const fixture = bedWith(100);
