@@ -64,6 +64,22 @@ describe('a member whose tree has changed without a transaction', () => {
     });
   }
 
+  for (const syncMs of [5, 20, 60]) {
+    it(`is replaced if it rejoins ahead of commits that take ${syncMs} ms`, () => {
+      const drill = new DamageDrill({ voterCount: 5 });
+      const leader = drill.leader();
+      const victim = (leader % 5) + 1;
+      for (const sid of drill.sids) if (sid !== victim) drill.setSyncTime(sid, syncMs);
+      drill.load([leader], 5000);
+      drill.run(500);
+      diverge(drill.ensemble, drill.peer(victim));
+      drill.waitFor('the mismatch', () => !drill.isServing(victim), 100);
+      drill.waitFor('its return', () => drill.isServing(victim), 100);
+      assert.deepEqual(touchedSids(drill), [victim]);
+      assert.equal(drill.leader(), leader);
+    });
+  }
+
   it('overwrites no healthy member after an empty one has copied its tree', () => {
     const drill = new DamageDrill();
     const leader = drill.leader();

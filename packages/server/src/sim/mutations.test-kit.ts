@@ -255,6 +255,16 @@ export const MUTATIONS: readonly Mutation[] = [
     hasDamage: true,
   },
   {
+    rule: 'A member with a digest mismatch serves only after it has been compared',
+    file: 'peer/learner/state-check.js',
+    find: 'return agreement.isMismatching && lastProcessedZxid > theirs.zxid;',
+    replace: 'return false;',
+    property: /^A healed ensemble converges/,
+    seeds: SEEDS_NIGHT,
+    firstSeed: 1_017_199_698_333,
+    hasDamage: true,
+  },
+  {
     rule: 'A member stores its epochs on disk before it votes',
     file: 'log/storage.js',
     find: 'this.#whenSynced(() => this.#whenEpochsStored(next))',

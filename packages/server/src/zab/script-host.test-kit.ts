@@ -359,6 +359,7 @@ export class ScriptLearnerHost extends ScriptHost implements LearnerHost {
   readonly stateCheck = {
     damagedZxidMax: null,
     opinionOn: () => 0,
+    awaitsComparison: () => false,
     whySnapshotIsNeeded: () => null,
     contestedZxid: null,
     onSnapshotAnnounced: () => {},

@@ -311,6 +311,8 @@ export interface LearnerStateCheck {
   readonly damagedZxidMax: number | null;
   /** Returns an `Opinion` on the leader's digest. */
   opinionOn(theirs: Testimony): number;
+  /** Whether our tree has a mismatch, and is too far ahead to be compared with this digest. */
+  awaitsComparison(theirs: Testimony): boolean;
   /** After DIFF or TRUNC, returns why our state is in doubt and needs a snapshot, or null. */
   whySnapshotIsNeeded(): string | null;
   /** Our zxid, if the announced snapshot matches digests that our tree contradicts; else null. */

@@ -55,6 +55,11 @@ export class StateCheck implements LearnerStateCheck {
     return Opinion.DIFFERS;
   }
 
+  awaitsComparison(theirs: Testimony): boolean {
+    const { agreement, lastProcessedZxid } = this.#server.state;
+    return agreement.isMismatching && lastProcessedZxid > theirs.zxid;
+  }
+
   whySnapshotIsNeeded(): string | null {
     const { gap, isMismatching, isDisputed } = this.#server.state.agreement;
     // A serving observer master agrees with the leader, so this server is outvoted two to one.

@@ -393,6 +393,10 @@ export class Learner {
   #onDigest(link: PacketLink, packet: Packet): void {
     const theirs = decodeTestimony(packet);
     const { stateCheck, witness } = this.#host;
+    if (this.#step === 'history' && theirs !== null && stateCheck.awaitsComparison(theirs)) {
+      // No new proposal has arrived yet, so the leader's commits catch up before a later attempt.
+      return this.#leave('our mismatching digest cannot be compared until its zxid is committed');
+    }
     const opinion = theirs === null ? Opinion.ABSTAINS : stateCheck.opinionOn(theirs);
     const differs = opinion === Opinion.DIFFERS;
     if (differs && this.#step === 'history' && this.#asksToSettleDoubt()) return;
