@@ -107,6 +107,14 @@ const TABLE: readonly (Omit<ContractEvent, keyof Strike> & { at: Record<string, 
     errors: ['CLOSING', 'HoldLostError'],
     at: around(({ subject, later }) => later(() => subject.zk.close())),
   },
+  {
+    name: 'close on a slow link',
+    errors: ['CLOSING', 'HoldLostError'],
+    at: around((stage) => {
+      slowDown(stage);
+      stage.later(() => stage.subject.zk.close());
+    }),
+  },
   { name: 'connection loss', errors: ['unknown'], at: losing(1) },
   { name: 'expiry', renews: false, errors: [...LOST, 'SESSIONEXPIRED'], at: losing(EXPIRY_MS) },
   { name: 'expiry with renew', errors: LOST, at: losing(EXPIRY_MS) },

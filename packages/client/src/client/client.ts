@@ -23,6 +23,7 @@ import * as args from './arguments.ts';
 import { WATCH } from './call-rules.ts';
 import type * as options from './client-options.ts';
 import type { ClientSession } from './client-session.ts';
+import { announceClosing } from './closing.ts';
 import type { Returnable } from './disposable.ts';
 import { misuse, refusal } from './errors.ts';
 import { KeeperFace } from './keeper-face.ts';
@@ -173,6 +174,7 @@ export class ZooKeeperClient implements Returnable {
 
   /** Waits for calls in flight, then closes the session and deletes its ephemerals. */
   close(): Promise<void> {
+    announceClosing(this);
     return this.#session.close();
   }
 

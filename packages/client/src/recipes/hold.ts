@@ -1,12 +1,14 @@
 /**
  * A Hold represents the ownership of a lock, a semaphore lease or a claimed queue item. The Hold's
  * AbortSignal fires as soon as it is possible that another client has become the owner. This
- * happens in two cases:
+ * happens in three cases:
+ * - The client begins to close its session.
  * - The owner's ephemeral znode is deleted.
  * - No server has answered for so long that the session may have expired.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';
+import { onClosing } from '../client/closing.ts';
 import type { Returnable } from '../client/disposable.ts';
 import type { OwnedZnode } from './owned-znode.ts';
 import { abortable, ignore, untilWithGrace } from './waiting.ts';
@@ -62,16 +64,20 @@ export function onSilence(zk: ZooKeeperClient, listener: (why: string) => void):
 export function holdOf(zk: ZooKeeperClient, znode: OwnedZnode, what: string): Hold {
   const controller = new AbortController();
   let stopTimer = ignore;
+  let offClosing = ignore;
   const lose = (why: string | null): void => {
     stopTimer();
+    offClosing();
     controller.abort(new HoldLostError(`Lost ${what}: ${why}`));
   };
   if (znode.loss === null) {
     znode.onLoss(() => lose(znode.loss));
     stopTimer = onSilence(zk, lose);
+    offClosing = onClosing(zk, () => lose('the session has ended'));
   } else lose(znode.loss);
   const release = async (): Promise<void> => {
     stopTimer();
+    offClosing();
     await znode.release();
   };
   const { path, zxid: token } = znode;
