@@ -98,12 +98,8 @@ export function demandOf(
 /** The number of operations in a multi; 0 for any other request. */
 export function partCountOf(database: Database, { opcode, buffer, start, end }: OpRequest): number {
   if (opcode !== OpCode.multi) return 0;
-  return new Tally(
-    database,
-    null,
-    new JuteReader(end - start).reset(buffer, start, end),
-    null,
-  ).addMulti();
+  const reader = new JuteReader(end - start).reset(buffer, start, end);
+  return new Tally(database, null, reader, null).addMulti();
 }
 
 /** Returns the memory that a write may need until it is applied, in addition to its request. */
@@ -127,10 +123,13 @@ function sessionBytesOf({ tree }: Database, { sessionHi, sessionLo }: OpRequest)
   return 2 * tree.ephemeralPathBytes(sessionHi, sessionLo) + count * OBJECT_BYTES;
 }
 
-/** Returns the memory needed to close one large session: a pending znode per ephemeral's parent. */
-export function closingBytesOf({ tree }: Database): number {
+/**
+ * Returns the memory needed to close one large session: a pending znode per ephemeral's parent.
+ * Any other znode may be such a parent, including `newCount` that are not in the tree yet.
+ */
+export function closingBytesOf({ tree }: Database, newCount = 0): number {
   const count = tree.totalEphemeralCount;
-  const parentCount = Math.min(count, tree.nodes.count - count);
+  const parentCount = Math.min(count, tree.nodes.count + newCount - count);
   // A parent's path is a slice that retains one child's path, at up to two bytes per character.
   return parentCount * OBJECT_BYTES + 2 * tree.ephemeralPathBytesBound(parentCount);
 }

@@ -108,7 +108,7 @@ export function hasStat(type: number): boolean {
   return type === OpCode.setData || isCreate(type);
 }
 
-function isCreate(type: number): boolean {
+export function isCreate(type: number): boolean {
   if (type === OpCode.create || type === OpCode.create2) return true;
   return type === OpCode.createContainer || type === OpCode.createTTL;
 }

@@ -223,6 +223,12 @@ export class Ledger {
     this.level = this.roomBytes <= -reserveBytes ? Level.SPENT : this.levelAfter(0);
   }
 
+  /** The room that the operation account may take from the data with `count` more znodes. */
+  operationGrowthWith(count: number): number {
+    const bytes = this.#longestListBytes + closingBytesOf(this.#database, count);
+    return Math.max(0, bytes - this.caps.operationBytes);
+  }
+
   /** The level once the data has grown by `bytes`. An estimate never refuses locks. */
   levelAfter(bytes: number): number {
     const isScarce = this.roomBytes - bytes <= -this.caps.reserveBytes / 2;

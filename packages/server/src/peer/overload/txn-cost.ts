@@ -7,6 +7,7 @@
 import { OpCode, TXN_HEADER_BYTES } from '@zabra/protocol';
 import { txnType } from '../../log/log-entry.ts';
 import { ACL_ENTRY_BYTES, BLOCK_FACTOR, ZNODE_BYTES } from '../../ops/base/tuning.ts';
+import { isCreate } from '../../ops/context/multi-reply.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 
 export function costOf({ buffer, start, end }: Proposal): number {
@@ -26,14 +27,9 @@ export function costOf({ buffer, start, end }: Proposal): number {
 
 /** A single ACL entry is nearly always shared with other znodes, and is not counted. */
 function partCost(type: number, buffer: Uint8Array, at: number): number {
-  const isCreate =
-    type === OpCode.create2 ||
-    type === OpCode.create ||
-    type === OpCode.createContainer ||
-    type === OpCode.createTTL;
-  if (!isCreate && type !== OpCode.setACL) return ZNODE_BYTES;
+  if (!isCreate(type) && type !== OpCode.setACL) return ZNODE_BYTES;
   const afterPath = afterField(buffer, at);
-  const entryCount = sizeAt(buffer, isCreate ? afterField(buffer, afterPath) : afterPath);
+  const entryCount = sizeAt(buffer, isCreate(type) ? afterField(buffer, afterPath) : afterPath);
   return ZNODE_BYTES + (entryCount > 1 ? entryCount * ACL_ENTRY_BYTES : 0);
 }
 

@@ -2,7 +2,16 @@
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { erase, OverloadFixture, REFUSED, set } from './overload-fixture.test-kit.ts';
+import { CreateMode } from '@zabra/protocol';
+import {
+  create,
+  erase,
+  MIB,
+  multi,
+  OverloadFixture,
+  REFUSED,
+  set,
+} from './overload-fixture.test-kit.ts';
 
 it("refuses a single update that exceeds the followers' logs, although nothing is full", () => {
   const fixture = new OverloadFixture();
@@ -14,3 +23,19 @@ it("refuses a single update that exceeds the followers' logs, although nothing i
     [REFUSED, 'OK', 'OK'],
   );
 });
+
+for (const mode of ['PERSISTENT', 'CONTAINER'] as const) {
+  it(`leaves the reserve to locks after a multi of ${mode} znodes beside many ephemerals`, () => {
+    const fixture = new OverloadFixture();
+    for (let n = 0; n < 100; n++) {
+      fixture.ask(create(`/e${n}-`.padEnd(10_000, 'e'), 0, CreateMode.EPHEMERAL));
+    }
+    const { ledger } = fixture.server.overload;
+    fixture.setLimit(12 * MIB);
+    fixture.setLimit(12 * MIB, ledger.storedBytes + 200_000);
+    assert.equal(fixture.ask(create('/fits', 0, CreateMode[mode])), 'OK');
+    const creates = Array.from({ length: 100 }, (_, n) => create(`/p${n}`, 0, CreateMode[mode]));
+    assert.equal(fixture.ask(multi(...creates)), REFUSED);
+    assert.equal(fixture.ask(create('/lock', 0, CreateMode.EPHEMERAL)), 'OK');
+  });
+}

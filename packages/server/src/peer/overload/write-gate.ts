@@ -6,7 +6,7 @@
 
 import { ErrorCode, OpCode } from '@zabra/protocol';
 import type { Database } from '../../ops/context/database.ts';
-import { Demand, demandOf } from '../../ops/demand.ts';
+import { Demand, demandOf, partCountOf } from '../../ops/demand.ts';
 import { DryRun } from '../../ops/dry-run.ts';
 import type { PendingChanges } from '../../ops/base/pending-changes.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
@@ -49,7 +49,7 @@ export class WriteGate {
     this.#log = log;
   }
 
-  /** If false, only the leader checks writes, and only against the followers' logs. */
+  /** If false, only the leader checks writes. */
   get isRefusing(): boolean {
     return this.refusals !== 0 || this.#orderedCost > this.#costMax;
   }
@@ -154,10 +154,12 @@ export class WriteGate {
   refuses(request: OpRequest, pending: PendingChanges): boolean {
     const bytes = request.end - request.start;
     const ofLogs = this.#orderedCost + bytes > this.#logCostMax ? UPDATES | Demand.GROWING : 0;
-    if (ofLogs === 0 && !this.isRefusing) return false;
+    const znodeCount = pending.size + partCountOf(this.#database, request);
+    const cost = this.#orderedCost + this.#ledger.operationGrowthWith(znodeCount);
+    const ofCost = cost > this.#costMax ? Demand.GROWING : 0;
+    if ((this.refusals | ofLogs | ofCost) === 0) return false;
     const disk = this.#disk.levelAfter(bytes);
-    const memory = this.#ledger.levelAfter(this.#orderedCost - this.appliedCost);
-    const ofCost = this.#orderedCost > this.#costMax ? Demand.GROWING : 0;
+    const memory = this.#ledger.levelAfter(cost - this.appliedCost);
     const refusals = this.refusals | refusalsAt({ disk, memory }) | ofCost | ofLogs;
     const demand = demandOf(this.#database, request, pending);
     const isRefused = (demand & this.withRationed(refusals)) !== 0;

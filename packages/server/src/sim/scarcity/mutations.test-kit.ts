@@ -11,8 +11,8 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
   {
     rule: 'A full server refuses writes that add data',
     file: 'peer/overload/write-gate.js',
-    find: 'return this.refusals !== 0 || this.#orderedCost > this.#costMax;',
-    replace: 'return false;',
+    find: 'const wasRefusing = this.refusals !== 0;',
+    replace: 'return;',
     property: /^A process stays within|^A server never runs out of disk/,
     firstSeed: 6,
     ...SEEDS,
@@ -77,6 +77,15 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     replace: 'refusalsAt({ disk })',
     property: RECOVERS,
     firstSeed: 504_775_521_784,
+    ...SEEDS,
+  },
+  {
+    rule: 'Znodes in flight count as possible parents of ephemerals',
+    file: 'peer/overload/write-gate.js',
+    find: 'this.#ledger.operationGrowthWith(znodeCount)',
+    replace: '0',
+    property: RECOVERS,
+    firstSeed: 1_028_779_462_085,
     ...SEEDS,
   },
   {
