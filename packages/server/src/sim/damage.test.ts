@@ -291,6 +291,7 @@ describe('seeds with disk damage that once failed', () => {
     [308_978_642_202, 'a leader diverges only after a paused member has rejoined'],
     [1_017_199_694_517, 'a leader repairs its log before the first transaction of its epoch'],
     [1_017_199_698_333, 'a diverged follower rejoins with a proposal that is not committed yet'],
+    [1_028_779_460_819, 'a member with a snapshot but no transaction yields in an election'],
   ];
   for (const [seed, what] of rows) {
     it(`${what} (seed ${seed})`, () => assert.equal(simulateDamage(seed, null).failure, null));
