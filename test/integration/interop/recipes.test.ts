@@ -48,6 +48,11 @@ class Resource {
   readonly entries = new Map<string, number>();
   readonly taken: string[] = [];
   readonly faults: string[] = [];
+  /**
+   * Programs whose session the test ends. A lease has no fencing token, so theirs do not count
+   * until they have run again and left.
+   */
+  readonly #deposed = new Map<string, 'ending' | 'ended'>();
   #highest = 0n;
   readonly #limit: number;
 
@@ -55,11 +60,18 @@ class Resource {
     this.#limit = limit;
   }
 
+  async depose(who: string, endSession: () => Promise<void>): Promise<void> {
+    this.#deposed.set(who, 'ending');
+    await endSession();
+    this.#deposed.set(who, 'ended');
+  }
+
   /** Returns `stale` if the sender has lost the lock, otherwise `ok`. */
   on(who: string, line: string): 'ok' | 'stale' {
     const [word, text = ''] = line.split(' ');
     if (word === 'took') this.taken.push(text);
     if (word === 'leave') this.holders.delete(who);
+    if (word === 'leave' && this.#deposed.get(who) === 'ended') this.#deposed.delete(who);
     if (word !== 'enter' && word !== 'write') return 'ok';
     const token = BigInt(text);
     if (token < this.#highest) return 'stale';
@@ -67,8 +79,9 @@ class Resource {
     if (word === 'enter') {
       this.entries.set(who, (this.entries.get(who) ?? 0) + 1);
       this.holders.set(who, token);
-      if (token === 0n && this.holders.size > this.#limit) {
-        this.faults.push(`${[...this.holders.keys()].join()} have ${this.#limit} leases`);
+      const names = [...this.holders.keys()].filter((name) => !this.#deposed.has(name));
+      if (token === 0n && names.length > this.#limit) {
+        this.faults.push(`${names.join()} have ${this.#limit} leases`);
       }
     }
     return 'ok';
@@ -172,7 +185,12 @@ async function putAll(zk: ZooKeeperClient, znodes: Znodes, signal: AbortSignal) 
   return { sure, unsure };
 }
 
-async function trouble(ensemble: TestEnsemble, other: Other, ours: ZooKeeperClient): Promise<void> {
+async function trouble(
+  ensemble: TestEnsemble,
+  resource: Resource,
+  other: Other,
+  ours: ZooKeeperClient,
+): Promise<void> {
   const part = (SECONDS * 1000) / 5;
   await pause(part);
   const leader = await ensemble.leader();
@@ -182,10 +200,12 @@ async function trouble(ensemble: TestEnsemble, other: Other, ours: ZooKeeperClie
   await leader.waitUntilServing();
   const { sessionId: id, sessionPassword: password } = ours;
   const heir = await connect(ensemble.connectString, { session: { id, password } });
-  await heir.close();
-  other.process.kill('SIGSTOP');
-  await pause(SESSION_MS + part / 2);
-  other.process.kill('SIGCONT');
+  await resource.depose('ours 1', () => heir.close());
+  await resource.depose('first', async () => {
+    other.process.kill('SIGSTOP');
+    await pause(SESSION_MS + part / 2);
+    other.process.kill('SIGCONT');
+  });
   await pause(2 * part);
 }
 
@@ -224,7 +244,7 @@ describe('recipes together with those of other libraries', { concurrency: 1 }, (
           );
           const puts = recipe === 'queue' ? putAll(one, znodes, signal) : null;
           try {
-            await trouble(ensemble, others[0] as Other, two);
+            await trouble(ensemble, resource, others[0] as Other, two);
             const entriesBefore = new Map(resource.entries);
             const takenBefore = resource.taken.length;
             const stuck = (): readonly string[] => {
