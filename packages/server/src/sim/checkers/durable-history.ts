@@ -126,9 +126,12 @@ export class DurableHistory {
       case 'sync':
         this.#readLog(request.name);
         break;
-      case 'remove':
-        for (const name of request.names) this.#forget(name);
+      case 'remove': {
+        // It syncs the directory, and so also what a killed process had removed or renamed.
+        const files = this.#disk.durableFiles('log');
+        for (const name of this.#logs.keys()) if (!files.has(name)) this.#forget(name);
         break;
+      }
       default:
         this.readAll();
     }
