@@ -256,7 +256,7 @@ export class Handshake implements SessionOpener {
 
   #create(connection: ClientConnection, timeoutMs: number): void {
     this.#ids ??= new SessionIds(this.#server.config.sid, this.#server.wallMs());
-    this.#ids.next();
+    this.#ids.next(this.#server.state.database.sessions);
     const { hi, lo } = this.#ids;
     if (this.#locals.isEnabled) {
       this.#locals.create(hi, lo, timeoutMs);

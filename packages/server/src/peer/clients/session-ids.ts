@@ -5,6 +5,9 @@
  * is the wall clock, so that IDs do not repeat after a reboot.
  */
 
+import type { SessionTable } from '../../tree/session-table.ts';
+
+const COUNTER_SPAN = 2 ** 16;
 const CLOCK_SPAN = 2 ** 40;
 const LOW_CLOCK_SPAN = 2 ** 16;
 
@@ -18,9 +21,17 @@ export class SessionIds {
     this.lo = ((clock % LOW_CLOCK_SPAN) << 16) | 0;
   }
 
-  /** Leaves the next id in `hi` and `lo`. */
-  next(): void {
-    this.lo = (this.lo + 1) | 0;
-    if (this.lo === 0) this.hi = (this.hi + 1) | 0;
+  /**
+   * Leaves the next id in `hi` and `lo`. If an open session has it, the clock was set back and an
+   * earlier process has used this millisecond, so the generator moves on to the next one.
+   */
+  next(open: Pick<SessionTable, 'has'>): void {
+    this.#add(1);
+    while (open.has(this.hi, this.lo)) this.#add(COUNTER_SPAN);
+  }
+
+  #add(step: number): void {
+    this.lo = (this.lo + step) | 0;
+    if (this.lo >>> 0 < step) this.hi = (this.hi + 1) | 0;
   }
 }
