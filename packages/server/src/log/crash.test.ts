@@ -100,6 +100,10 @@ const truncate: Scenario = (host, story) => {
 
 const install: Scenario = (host, story) => {
   appendSome(host, 50);
+  receive(host, story);
+};
+
+const receive: Scenario = (host, story) => {
   host.settle();
   host.await(host.storage.settle());
   host.await(host.storage.storeAcceptedEpoch(4));
@@ -148,6 +152,7 @@ const scenarios: [string, Scenario][] = [
   ['epochs and entries of new epochs', epochs],
   ['truncate', truncate],
   ['install a received snapshot', install],
+  ['install the first history', receive],
   ['settle and recover in one process', recoverAndCut],
 ];
 
@@ -173,6 +178,9 @@ function evaluate(host: Host, story: Story, acked: number, about: string): void 
   assert.ok(isPossible, `${about}: found ${found.length} entries, acknowledged ${acked}`);
   assert.ok(host.storage.acceptedEpoch >= story.acceptedFloor, about);
   assert.ok(host.storage.currentEpoch >= story.currentFloor, about);
+  // A lower bound would void the watermark, which then protects neither the epochs nor the log.
+  const bound = readWatermark(host.disk)?.acceptedEpochMax ?? Number.POSITIVE_INFINITY;
+  assert.ok(bound >= host.storage.acceptedEpoch, `${about}: the watermark has epoch ${bound}`);
 }
 
 function crashAt(scenario: Scenario, request: number, fate: number, kill: boolean): boolean {

@@ -133,7 +133,7 @@ export class Recovery {
   }
 
   #begin(): void {
-    const { port, options, watermark } = this.#parts;
+    const { port, options } = this.#parts;
     this.#survey = surveyDirectories(port.reader);
     const isSeparate = options.isLogDirectorySeparate;
     const lost = isSeparate ? whyLogLost(port.reader, this.#survey) : null;
@@ -154,11 +154,10 @@ export class Recovery {
     this.#phase = 'survey';
     if (intent === null || lost !== null || !isOfThisDirectory(intent, logNames, snapNames)) return;
     this.#log('info', `Resuming an interrupted ${intent.kind} at zxid 0x${zxidToHex(intent.zxid)}`);
-    watermark.adopt(intent.isWatermarked ? readWatermark(port.reader) : null, 0);
     this.#isWaiting = true;
     new RollForward(this.#parts, intent, () => {
       this.#isWaiting = false;
-    }).start();
+    }).resume();
   }
 
   #lookAround(): void {

@@ -17,6 +17,7 @@
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
 import type { DiskDirectory } from './disk.ts';
 import type { DiskPort } from './disk-port.ts';
+import { readEpochs } from './epoch-files.ts';
 import {
   DIVERGED_MARK,
   INTENT_FILE,
@@ -30,6 +31,7 @@ import { encodeIntent, type Intent, keepsSegment, keepsSnapshot } from './intent
 import { asideName } from './set-aside.ts';
 import type { StorageParts } from './storage-parts.ts';
 import { readSignature, surveyDirectories } from './survey.ts';
+import { readWatermark } from './watermark.ts';
 
 export class RollForward {
   readonly #parts: StorageParts;
@@ -42,6 +44,23 @@ export class RollForward {
     this.#port = parts.port;
     this.#intent = intent;
     this.#onDone = onDone;
+  }
+
+  /**
+   * Continues the operation of an earlier process. If that process has already written the first
+   * watermark, it is kept, because it holds the only copy of the epochs that has a checksum.
+   */
+  resume(): void {
+    const { reader } = this.#port;
+    const { kind, zxid, isWatermarked } = this.#intent;
+    const slot = readWatermark(reader);
+    const isOwn =
+      kind === 'install' && slot?.committedZxid === zxid && slot.segmentZxid === ZXID_NONE;
+    this.#parts.watermark.adopt(
+      isWatermarked || isOwn ? slot : null,
+      readEpochs(reader).accepted ?? 0,
+    );
+    this.start();
   }
 
   /**
@@ -147,7 +166,7 @@ export class RollForward {
       isClosed: isInstall,
       checkpoint: isInstall ? null : fields.checkpoint,
     };
-    if (isInstall && !isWatermarked) watermark.begin(change, next);
+    if (isInstall && !isWatermarked && !watermark.isInForce) watermark.begin(change, next);
     else watermark.rewrite(change, next);
   }
 

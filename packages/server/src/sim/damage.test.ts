@@ -290,6 +290,7 @@ describe('seeds with disk damage that once failed', () => {
     [279_357_159_866, 'a damaged observer does not stop an ensemble that nobody has written to'],
     [308_978_642_202, 'a leader diverges only after a paused member has rejoined'],
     [469_026_937_660, 'a member restarts with its clock set back to the ID of a live session'],
+    [469_026_938_854, 'acceptedEpoch is damaged while the first install is interrupted'],
     [469_026_939_451, 'a member is killed while it sets its damaged log aside'],
     [1_017_199_694_517, 'a leader repairs its log before the first transaction of its epoch'],
     [1_017_199_698_333, 'a diverged follower rejoins with a proposal that is not committed yet'],
