@@ -115,7 +115,9 @@ export class SnapshotKeeper {
   /** A snapshot that fills the disk would make the next write to the log fail, which is fatal. */
   #mayWrite(): boolean {
     const server = this.#server;
-    if (server.nowMs() < this.#retryAtMs && this.#wishes.length === 0) return false;
+    const isEarly = server.nowMs() < this.#retryAtMs && this.#wishes.length === 0;
+    // After a lack of space, only the message waits: the log would fill the freed space meanwhile.
+    if (isEarly && this.#failedCount > 0) return false;
     const { snapshotBytes } = server.state.database;
     const purpose = this.#isWantedForRoom ? 'purge' : 'regular';
     const isRepair = server.disk.hasDamagedFiles;
@@ -123,6 +125,7 @@ export class SnapshotKeeper {
     const lack = disk.whyNoSnapshot(snapshotBytes, isRepair ? 'repair' : purpose);
     server.stats.isSnapshotPostponed = lack !== null;
     if (lack === null) return true;
+    if (isEarly) return false;
     server.log('error', 'Storage', `Cannot write a snapshot: ${lack}. It will be tried again`);
     this.#postpone();
     return false;
