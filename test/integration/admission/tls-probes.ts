@@ -5,6 +5,7 @@
 
 import { once } from 'node:events';
 import net from 'node:net';
+import { setTimeout } from 'node:timers/promises';
 import tls from 'node:tls';
 import { JuteReader, JuteWriter, OpCode, writeConnectRequest } from '@zabra/protocol';
 import { followerInfo, initOf } from '../process/bad-peer.ts';
@@ -14,6 +15,7 @@ import type { Outcome } from './suite.ts';
 export type Credential = string;
 
 const ANSWER_MS_MAX = 60_000;
+const ASK_AGAIN_MS = 500;
 export const LENIENT = { rejectUnauthorized: false, ciphers: 'DEFAULT:@SECLEVEL=0' } as const;
 
 export function dial(port: number, credential: Credential): net.Socket {
@@ -94,33 +96,43 @@ export function probeElection(port: number, sid: number, credential: Credential)
   return outcomeOf(socket, (bytes) => (framesIn(bytes).length > 0 ? 'admitted' : null));
 }
 
-/** Listens with this certificate and makes the server connect. Receiving INIT means admission. */
+/**
+ * Listens with this certificate and makes the server connect. Receiving INIT means admission.
+ *
+ * A server that is asked to dial back drops the connection that it holds, which would look like a
+ * refusal. The handshake therefore starts only after the server has handled every such request.
+ */
 export async function probeDialing(
   port: number,
   credential: Credential,
   provoke: () => net.Socket,
 ): Promise<Outcome> {
-  const listener = tls.createServer({ ...LENIENT, key: credential, cert: credential });
-  await once(listener.listen(port, '127.0.0.1'), 'listening');
   const sockets: net.Socket[] = [];
-  const call = (): void =>
-    void sockets.push(
-      provoke()
-        .on('error', () => {})
-        .resume(),
-    );
-  const again = setInterval(call, 500);
-  call();
-  listener.on('connection', (socket: net.Socket) => sockets.push(socket));
-  return await new Promise<Outcome>((resolve, reject) => {
-    setTimeout(() => reject(new Error('The server did not dial')), ANSWER_MS_MAX).unref();
-    listener.on('tlsClientError', () => resolve('refused'));
-    listener.on('secureConnection', (socket) => resolve(outcomeOf(socket, () => 'admitted')));
-  }).finally(async () => {
-    clearInterval(again);
+  const listener = net.createServer({ pauseOnConnect: true }, (socket) => {
+    sockets.push(socket.on('error', () => {}));
+  });
+  await once(listener.listen(port, '127.0.0.1'), 'listening');
+  try {
+    const dialed = once(listener, 'connection');
+    const untilMs = performance.now() + ANSWER_MS_MAX;
+    while (sockets.length === 0) {
+      if (performance.now() > untilMs) throw new Error('The server did not dial');
+      await outcomeOf(provoke(), () => null);
+      await Promise.race([dialed, setTimeout(ASK_AGAIN_MS)]);
+    }
+    return await new Promise<Outcome>((resolve, reject) => {
+      const expiry = setTimeout(ANSWER_MS_MAX, null, { ref: false });
+      void expiry.then(() => reject(new Error('The handshake did not end')));
+      tls
+        .createServer({ ...LENIENT, key: credential, cert: credential })
+        .on('tlsClientError', () => resolve('refused'))
+        .on('secureConnection', (socket) => resolve(outcomeOf(socket, () => 'admitted')))
+        .emit('connection', sockets.at(-1));
+    });
+  } finally {
     for (const socket of sockets) socket.destroy();
     await once(listener.close(), 'close');
-  });
+  }
 }
 
 /** Requests a command. HTTP status 200 means that the probe is admitted. */
