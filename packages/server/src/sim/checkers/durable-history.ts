@@ -116,6 +116,9 @@ export class DurableHistory {
       this.#readSnapDirectory();
       return;
     }
+    // Syncing the directory also syncs what a killed process had removed or renamed.
+    const files = this.#disk.durableFiles('log');
+    for (const name of this.#logs.keys()) if (!files.has(name)) this.#forget(name);
     switch (request.kind) {
       case 'create':
       case 'truncate':
@@ -126,12 +129,8 @@ export class DurableHistory {
       case 'sync':
         this.#readLog(request.name);
         break;
-      case 'remove': {
-        // It syncs the directory, and so also what a killed process had removed or renamed.
-        const files = this.#disk.durableFiles('log');
-        for (const name of this.#logs.keys()) if (!files.has(name)) this.#forget(name);
+      case 'remove':
         break;
-      }
       default:
         this.readAll();
     }
