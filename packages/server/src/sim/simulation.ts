@@ -154,10 +154,8 @@ class Simulation {
     this.#waitFor(ANSWERS, () => this.#workload.isAnswered);
     this.#idle();
     this.#waitFor(EXPIRY, () => this.#onlyLiveSessions());
-    // Refused writes carry no digest. If no others followed, only a reconnect compares the trees.
-    const hasCompared = ({ machine }: SimServer<Peer>) =>
-      (machine?.state.agreement.agreed.zxid ?? 0) > divergedZxid;
-    if (diverged !== null && !this.#ensemble.servers.some(hasCompared)) {
+    // Refused writes carry no digest. If no others followed, nothing has to compare the trees.
+    if (diverged !== null && this.#ensemble.checkers.ledger.lastDigestZxid <= divergedZxid) {
       diverged.kill();
       diverged.start();
     }

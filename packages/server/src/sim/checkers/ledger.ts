@@ -68,6 +68,8 @@ export class Ledger {
   readonly configurations: Configurations;
   /** Determines whether a session without a createSession transaction may write. */
   readonly localSessions: LocalSessionsPlan;
+  /** The newest committed transaction that carries a digest. */
+  lastDigestZxid = 0;
   readonly #known = new Map<number, Txn>();
   readonly #findRequest: FindRequest;
   readonly #onCommitted: OnCommitted;
@@ -214,6 +216,7 @@ export class Ledger {
     const stats = this.model.apply(txn);
     if (issued !== null) issued.stats = stats;
     this.#committed.push({ zxid, digest: this.model.digest });
+    if (txn.digest !== null) this.lastDigestZxid = zxid;
     this.#onCommitted(txn);
   }
 
