@@ -269,8 +269,8 @@ export class Learning extends RoleHost implements LearnerHost {
     if (id !== 0 || !this.#isLost(this.#intake as SnapshotIntake)) return false;
     // The first client write of a new ensemble may have reached no other member. With an ID, this
     // history would make those members look as if they had lost their volumes.
-    const isLoggedHere = (voters?.length ?? 0) > 1 && this.writtenSince >= disk.ownSinceZxid;
-    if (isLoggedHere && this.writtenSince > disk.committedZxid) return false;
+    const { writtenSince } = this;
+    if (this.#wasProposed(writtenSince) && writtenSince > disk.committedZxid) return false;
     disk.nameOrigin({ id: this.server.historyId(), voters });
     return true;
   }
@@ -305,12 +305,19 @@ export class Learning extends RoleHost implements LearnerHost {
     const { lastProcessedZxid } = state;
     if (disk.damage !== null) {
       // Only a commit watermark shows which transactions were committed.
-      const certainZxid = disk.historyId === 0 ? disk.damage.zxidMin : disk.committedZxid;
+      const hasWatermark = disk.historyId !== 0 || this.#wasProposed(disk.damage.zxidMin);
+      const certainZxid = hasWatermark ? disk.committedZxid : disk.damage.zxidMin;
       return this.#isHistoryStrange || certainZxid > intake.zxid;
     }
     if (this.writtenSince === 0) return false;
     const isUndone = Math.min(disk.committedZxid, disk.lastLoggedZxid) > intake.zxid;
     return this.#isHistoryStrange || isUndone || !intake.load.continues(lastProcessedZxid);
+  }
+
+  /** Whether Zabra logged this zxid here in an ensemble, where logging does not commit it. */
+  #wasProposed(zxid: number): boolean {
+    const { origin, ownSinceZxid } = this.server.disk;
+    return (origin.voters?.length ?? 0) > 1 && zxid >= ownSinceZxid;
   }
 
   #tellKept(zxid: number): void {
