@@ -266,7 +266,9 @@ export class Learning extends RoleHost implements LearnerHost {
   nameLostHistory(): boolean {
     const { disk } = this.server;
     const { id, voters } = disk.origin;
-    if (id !== 0 || !this.#isLost(this.#intake as SnapshotIntake)) return false;
+    // The ID makes the others yield to this server, and a damaged server could not lead them.
+    if (id !== 0 || disk.damage !== null) return false;
+    if (!this.#isLost(this.#intake as SnapshotIntake)) return false;
     // The first client write of a new ensemble may have reached no other member. With an ID, this
     // history would make those members look as if they had lost their volumes.
     const { writtenSince } = this;
