@@ -5,7 +5,13 @@
 
 import { Prng } from '@zabra/protocol';
 import { MAJORITIES } from './world/hierarchy.ts';
-import { HEALTHY_DISK, HEALTHY_NET, HEALTHY_PACE, type Plan } from './world/plan.ts';
+import {
+  drawDamagePlan,
+  HEALTHY_DISK,
+  HEALTHY_NET,
+  HEALTHY_PACE,
+  type Plan,
+} from './world/plan.ts';
 
 export const QUIET_PLAN: Plan = {
   voterCount: 3,
@@ -115,4 +121,18 @@ export function closingPlan(seed: number): Plan {
   const plan = crashingPlan(seed);
   const workload = { ...plan.workload, operationsPerSecond: 100, sessionEndOneIn: 10 };
   return { ...plan, workload, settings: { keepClientsMs: 0 } };
+}
+
+/** Disks are damaged in a new ensemble, usually before any client has written to it. */
+export function unwrittenPlan(seed: number): Plan {
+  const prng = new Prng(seed);
+  const plan = drawDamagePlan(prng);
+  return {
+    ...plan,
+    faultsUs: 2_000_000,
+    faultEveryUs: prng.pick([50_000, 150_000]),
+    faults: { ...plan.faults, powerCutAll: 3 },
+    diverges: false,
+    workload: { ...plan.workload, clientCount: prng.below(2), operationsPerSecond: 2 },
+  };
 }

@@ -1,9 +1,21 @@
-/** A damaged member whose history has no ID defends only what it knows to be committed (ADR 25). */
+/** Damage in a new ensemble, whose members may not have stored a history ID yet (ADR 25). */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { damageFile } from './damage-kinds.ts';
 import { createRequest, Drill } from './drill.test-kit.ts';
+import { unwrittenPlan } from './quiet-plan.test-kit.ts';
+import { simulate } from './simulation.ts';
+
+/** The others must not yield to a member that is damaged (9, 488) or repaired (67, 483). */
+const REGRESSION_SEEDS = [9, 67, 483, 488];
+
+it('no guarantee breaks when a member is damaged before the first write', () => {
+  const length = process.env['ZABRA_NIGHT'] === '1' ? 3000 : 20;
+  for (const seed of [...REGRESSION_SEEDS, ...Array.from({ length }, (_, index) => index + 1)]) {
+    assert.equal(simulate(seed, null, unwrittenPlan(seed)).failure, null, `seed ${seed}`);
+  }
+});
 
 it('an uncommitted proposal in a damaged log is not taken for a lost write', () => {
   const drill = new Drill();

@@ -75,6 +75,8 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
   #isAboutToStart = false;
   /** Whether this server could lead when this round began. */
   #mayLead = true;
+  /** The history whose client data this server has reported since it last served; 0 for none. */
+  #reportedId = 0;
 
   constructor(parts: MemberContext) {
     const { config, prng } = parts.server;
@@ -179,6 +181,8 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
     stats.lookingCount++;
     this.#lookingSinceMs = this.nowMs();
     this.log('info', 'QuorumPeer', 'LOOKING');
+    const { id, since } = this.ownHistory;
+    if (since > 0) this.#reportedId ||= id;
     this.histories.onLooking();
     this.#candidacy.onLooking();
     this.#rivals.onLooking();
@@ -270,6 +274,11 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
     this.isYielding = false;
     const { server, membership } = this.#parts;
     server.disk.nameVoters(membership.voters);
+    // The others remember our last vote, and would step down for data that we no longer have.
+    if (this.#reportedId !== 0 && this.#reportedId !== server.disk.historyId) {
+      for (const sid of this.mesh.connected()) this.#election.onConnected(sid);
+    }
+    this.#reportedId = 0;
   }
 
   stop(): void {

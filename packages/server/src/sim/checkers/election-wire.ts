@@ -59,7 +59,7 @@ export class ElectionWire {
 
   /** Records a new state of the server's disk. */
   onDisk(sid: number, { currentEpoch, lastZxid }: DurableHistory): void {
-    if (lastZxid <= 0 || this.#ledger.isEndOf(0, lastZxid)) this.#isBare.add(sid);
+    if (lastZxid <= 0) this.#isBare.add(sid);
     else this.#isBare.delete(sid);
     const ends = this.#states.get(sid);
     ends?.set(currentEpoch, (ends.get(currentEpoch) ?? new Set<number>()).add(lastZxid));
