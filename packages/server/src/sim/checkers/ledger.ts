@@ -68,7 +68,7 @@ export class Ledger {
   readonly configurations: Configurations;
   /** Determines whether a session without a createSession transaction may write. */
   readonly localSessions: LocalSessionsPlan;
-  /** The newest committed transaction that carries a digest. */
+  /** The newest committed transaction with a digest that could show a divergence to a learner. */
   lastDigestZxid = 0;
   readonly #known = new Map<number, Txn>();
   readonly #findRequest: FindRequest;
@@ -216,7 +216,9 @@ export class Ledger {
     const stats = this.model.apply(txn);
     if (issued !== null) issued.stats = stats;
     this.#committed.push({ zxid, digest: this.model.digest });
-    if (txn.digest !== null) this.lastDigestZxid = zxid;
+    // A diverged leader predicts correct digests while its earlier writes are pending.
+    const isStale = epochOf(zxid) === this.model.divergedEpoch && txn.digest === this.model.digest;
+    if (txn.digest !== null && !isStale) this.lastDigestZxid = zxid;
     this.#onCommitted(txn);
   }
 
