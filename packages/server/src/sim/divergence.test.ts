@@ -80,6 +80,21 @@ describe('a member whose tree has changed without a transaction', () => {
     });
   }
 
+  for (const victims of [[4], [1, 2]]) {
+    it(`is compared when an observer connects to its master, on servers ${victims}`, () => {
+      const drill = new DamageDrill({ observerCount: 1, hasObserverMasters: true });
+      assert.equal(drill.leader(), 3);
+      const { digest } = drill.peer(3).status();
+      drill.dismissCheckers();
+      for (const sid of victims) diverge(drill.ensemble, drill.peer(sid));
+      drill.cut(4);
+      drill.run(100);
+      drill.waitFor('the observer', () => drill.isServing(4));
+      assert.equal(drill.peer(4).status().digest, digest);
+      assert.deepEqual(touchedSids(drill), victims.includes(4) ? [4] : []);
+    });
+  }
+
   it('overwrites no healthy member after an empty one has copied its tree', () => {
     const drill = new DamageDrill();
     const leader = drill.leader();

@@ -83,7 +83,10 @@ export class Learning extends RoleHost implements LearnerHost {
   ) {
     super(parts, campaign, onLeft, leaderSid);
     this.isObserver = parts.membership.isObserver;
-    const master = parts.masters.next(leaderSid, this.storage.acceptedEpoch > peerEpoch);
+    // Only the leader can raise the epoch or decide a dispute.
+    const needsLeader =
+      this.storage.acceptedEpoch > peerEpoch || this.server.state.agreement.isDisputed;
+    const master = parts.masters.next(leaderSid, needsLeader);
     this.masterSid = master.sid;
     const { initLimitTicks } = this.limits;
     const isLeader = master.sid === leaderSid;

@@ -61,9 +61,9 @@ export class StateCheck implements LearnerStateCheck {
   }
 
   whySnapshotIsNeeded(): string | null {
-    const { gap, isMismatching, isDisputed } = this.#server.state.agreement;
+    const { gap, isMismatching } = this.#server.state.agreement;
     // A serving observer master agrees with the leader, so this server is outvoted two to one.
-    if (this.#isBehindMaster && this.isDisputable && (isMismatching || isDisputed)) {
+    if (this.#isBehindMaster && this.isDisputable && isMismatching) {
       return "the local data differs from the leader's";
     }
     if (gap === null) return null;

@@ -34,13 +34,10 @@ export class LearnerMasters {
     this.#prng = prng;
   }
 
-  /**
-   * Returns the server to connect to as a learner of `leaderSid`. `isOutgrown`: we have accepted a
-   * later epoch than the leader's, and only the leader itself can begin a new one.
-   */
-  next(leaderSid: number, isOutgrown = false): LearnerMaster {
+  /** Returns the server to connect to as a learner of `leaderSid`. */
+  next(leaderSid: number, needsLeader = false): LearnerMaster {
     const membership = this.#membership;
-    if (this.#port > 0 && membership.isObserver && !isOutgrown) {
+    if (this.#port > 0 && membership.isObserver && !needsLeader) {
       const sid = this.#nextVoter(leaderSid);
       const onServing = (): void => {
         this.#keptSid = sid;

@@ -23,8 +23,10 @@ import {
 import { CommittedLog } from '../committed-log.ts';
 import { Since, ZABRA_VERSION } from '../declaration.ts';
 import { encodeLeaderInfo } from '../learner-info.ts';
+import { OwnPacket } from '../own-packets.ts';
 import { type ForwardedRequest, type Packet, readData } from '../packet.ts';
 import type { Proposal } from '../proposal.ts';
+import { decodeTestimony, encodeTestimony, hasDigest, Opinion } from '../testimony.ts';
 import type { LeaderHost, PacketLink, ZabHost } from '../zab-host.ts';
 import { type ConnectionsHost, LearnerConnections } from './learner-connections.ts';
 import type { LearnerHandler } from './learner-handler.ts';
@@ -159,7 +161,8 @@ export class ObserverMaster implements RequestsOwner, Pinged {
         this.#onAckEpoch(handler, packet);
         return;
       case 'sync':
-        this.#onAckNewLeader(handler, packet);
+        if (packet.type === OwnPacket.DIGEST) this.#onDigest(handler, packet);
+        else this.#onAckNewLeader(handler, packet);
         return;
       case 'broadcast':
         if (packet.type === PacketType.ACK) this.#onAck(handler, packet.zxid);
@@ -278,9 +281,21 @@ export class ObserverMaster implements RequestsOwner, Pinged {
     const history = isDeeper ? this.#retained : committedLog;
     const kind = this.#sync.begin(handler, history, processed, processed);
     if (kind === null || kind === 'search') return;
+    const { leaderVersion, witness } = this.#host;
+    const isComparable = leaderVersion >= Since.DIGEST_CHECK && handler.has(Since.DIGEST_CHECK);
+    if (isComparable && hasDigest(witness)) {
+      handler.send(OwnPacket.DIGEST, processed, encodeTestimony(witness));
+    }
     handler.sendNewLeader(epochStart, utf8Encode(ensembleText));
     handler.deadlineMs = this.#connections.deadlineMs();
     this.#connections.stream(handler);
+  }
+
+  /** Either tree may be wrong. The observer then asks the leader, which can decide (ADR 32). */
+  #onDigest(handler: LearnerHandler, packet: Packet): void {
+    if (decodeTestimony(packet)?.opinion === Opinion.DIFFERS) {
+      this.drop(handler, 'its data differs from ours');
+    }
   }
 
   /** No quorum is needed, so the observer is up to date immediately. */
