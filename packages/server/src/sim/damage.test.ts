@@ -290,6 +290,7 @@ describe('seeds with disk damage that once failed', () => {
     [264_295_262_134, 'a leader diverges after it has proposed the last write with a digest'],
     [264_295_263_418, 'an observer restarts from a diverged snapshot behind its master'],
     [279_357_159_866, 'a damaged observer does not stop an ensemble that nobody has written to'],
+    [286_208_393_730, 'a leader diverges only after a member that was cut off has caught up'],
     [308_978_642_202, 'a leader diverges only after a paused member has rejoined'],
     [469_026_937_660, 'a member restarts with its clock set back to the ID of a live session'],
     [469_026_938_854, 'acceptedEpoch is damaged while the first install is interrupted'],

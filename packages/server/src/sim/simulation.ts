@@ -169,11 +169,14 @@ class Simulation {
     const ensemble = this.#ensemble;
     this.#waitFor(REPAIR, () => this.#damager.injuredSids.length === 0 && this.#hasLeader());
     if (!this.#plan.diverges) return null;
-    // A paused or restarting member may need a snapshot. If it copied a diverged leader, its digest
-    // would not be independent. That is a second fault, covered in `divergence.test.ts`.
+    // A member that lags or restarts may need a snapshot. If it copied a diverged leader, its
+    // digest would not be independent. That is a second fault, covered in `divergence.test.ts`.
     const epochs = () =>
       new Set(ensemble.servers.map(({ machine }) => machine?.status().currentEpoch));
-    this.#waitFor(REPAIR, () => this.#hasLeader() && epochs().size === 1);
+    const { lastCommittedZxid } = ensemble.checkers.ledger;
+    const isCaughtUp = () =>
+      ensemble.statuses().every(({ lastLoggedZxid }) => lastLoggedZxid >= lastCommittedZxid);
+    this.#waitFor(REPAIR, () => this.#hasLeader() && epochs().size === 1 && isCaughtUp());
     const leader = ensemble.servers.find(({ machine }) => machine?.status().role === 'leader');
     const other = this.#prng.pick(ensemble.servers);
     const victim = this.#prng.chance(1, 2) ? other : (leader ?? other);
