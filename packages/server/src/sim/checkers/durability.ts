@@ -163,8 +163,10 @@ export class Durability {
     holding.currentEpoch = currentEpoch;
     const { heldZxid } = holding;
     const isKept = history.has(heldZxid);
+    // A repair also installs a snapshot, which precedes the proposals that are outstanding then.
+    const mayTakeSnapshot = this.hasUndeclared || this.wasDamaged(sid);
     expectThat(
-      isKept || (this.hasUndeclared && this.#isOnQuorum(heldZxid)),
+      isKept || (mayTakeSnapshot && this.#isOnQuorum(heldZxid)),
       KEPT,
       () => `server ${sid} held ${zxidToHex(heldZxid)}, ends at ${zxidToHex(history.lastZxid)}`,
     );
