@@ -289,6 +289,8 @@ describe('seeds with disk damage that once failed', () => {
     [3031, 'followers do not take the snapshot of a leader that they dispute'],
     [264_295_262_134, 'a leader diverges after it has proposed the last write with a digest'],
     [264_295_263_418, 'an observer restarts from a diverged snapshot behind its master'],
+    [265_107_977_130, 'the others commit a proposal while a repair removes it from one member'],
+    [265_107_977_779, 'a delayed vote shows a member like Apache as empty'],
     [279_357_159_866, 'a damaged observer does not stop an ensemble that nobody has written to'],
     [286_208_393_730, 'a leader diverges only after a member that was cut off has caught up'],
     [308_978_642_202, 'a leader diverges only after a paused member has rejoined'],

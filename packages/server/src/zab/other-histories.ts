@@ -41,6 +41,10 @@ export class OtherHistories {
     this.#ids.set(sid, told?.id ?? 0);
     const history = told ?? historyOfVote(sid, vote);
     const before = this.#told.get(sid);
+    // A member that was empty has been synchronized since.
+    if (before?.since === SINCE_NEVER && history === null && showsOwnHistory(sid, vote)) {
+      this.#told.delete(sid);
+    }
     if (history === null || (history.since === before?.since && history.id === before.id)) {
       return false;
     }
@@ -112,6 +116,11 @@ function isOther(one: number, other: number): boolean {
 function isContradiction(since: number, lastZxid: number): boolean {
   const epoch = epochOf(since);
   return epoch === 0 || (epoch === epochOf(lastZxid) && since <= lastZxid);
+}
+
+/** A member that proposes no other candidate votes with its own epoch. */
+function showsOwnHistory(sid: number, { state, leader, peerEpoch }: Vote): boolean {
+  return state === ServerState.LOOKING && (leader === sid || leader === SID_NONE) && peerEpoch > 0;
 }
 
 function historyOfVote(sid: number, vote: Vote): ToldHistory | null {
