@@ -112,7 +112,7 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     find: 'isEarly && this.#failedCount > 0',
     replace: 'isEarly',
     property: /^A server never runs out of disk/,
-    firstSeed: 823_208_215_043,
+    firstSeed: 103_620_830,
     ...SEEDS,
   },
   {
