@@ -25,7 +25,8 @@
  * 9. Restoring a snapshot on a running ensemble (`restore-offers.ts`).
  * 10. Leases (`heartbeat.ts`) and pre-votes (`election/pre-vote.ts`). They replace the failure
  *     detection of versions 2 to 9, which falls back to syncLimit when one end does not offer it.
- * 11. Commit on the follower (`leader/early-commit.ts`).
+ * 11. Commit on the follower (`leader/early-commit.ts`). Also, an observer that differs from its
+ *     master asks the leader. An older one would copy the master's tree, which may be wrong.
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';
@@ -51,6 +52,7 @@ export const Since = {
   RESTORE: 9,
   LEASES: 10,
   EARLY_COMMIT: 11,
+  MASTER_DIGEST: 11,
 } as const;
 
 const DECLARATION_BYTES = 8;

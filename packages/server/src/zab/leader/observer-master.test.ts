@@ -107,6 +107,19 @@ describe('an observer that connects to a follower', () => {
     assert.equal(fixture.master.syncedCount, 1);
   });
 
+  it("receives the master's digest only if it would take a difference to the leader", () => {
+    for (const version of [0, Since.DIGEST_CHECK, Since.RANGES, ZABRA_VERSION]) {
+      const fixture = new MasterFixture();
+      fixture.host.witness.lo = 7;
+      const link = fixture.hello(EPOCH, PacketType.OBSERVERINFO, 4, version);
+      link.take();
+      fixture.ackEpoch(link, START + 3);
+      const digest = version === ZABRA_VERSION ? [String(OwnPacket.DIGEST)] : [];
+      const sent = link.take().map((line) => line.split(' ')[0]);
+      assert.deepEqual(sent, ['DIFF', ...digest, 'NEWLEADER'], `version ${version}`);
+    }
+  });
+
   it('is not told that its master is a Zabra server if the leader is an Apache server', () => {
     const fixture = new MasterFixture();
     fixture.host.leaderVersion = 0;

@@ -282,7 +282,7 @@ export class ObserverMaster implements RequestsOwner, Pinged {
     const kind = this.#sync.begin(handler, history, processed, processed);
     if (kind === null || kind === 'search') return;
     const { leaderVersion, witness } = this.#host;
-    const isComparable = leaderVersion >= Since.DIGEST_CHECK && handler.has(Since.DIGEST_CHECK);
+    const isComparable = leaderVersion >= Since.DIGEST_CHECK && handler.has(Since.MASTER_DIGEST);
     if (isComparable && hasDigest(witness)) {
       handler.send(OwnPacket.DIGEST, processed, encodeTestimony(witness));
     }
