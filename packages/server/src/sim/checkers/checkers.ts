@@ -129,6 +129,7 @@ export class Checkers {
     this.#roles.set(sid, role);
     this.#leaderless.onTurnEnd(sid, status);
     if (role === 'leader') this.clientWire.onLeading(sid);
+    this.durability.onStatus(sid, status);
     this.#onApplied(sid, status);
     this.#onClaimed(sid, status.configVersion);
     expectThat(

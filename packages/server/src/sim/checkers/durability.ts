@@ -12,6 +12,7 @@
 
 import { zxidToHex } from '@zabra/protocol';
 import type { DiskRequest } from '../../log/disk.ts';
+import type { PeerStatus } from '../../peer/api/peer-status.ts';
 import type { SimDisk } from '../world/sim-disk.ts';
 import { DurableHistory } from './durable-history.ts';
 import type { Ledger } from './ledger.ts';
@@ -46,6 +47,7 @@ export class Durability {
   readonly #ledger: Ledger;
   readonly #holdings = new Map<number, Holding>();
   readonly #damaged = new Set<number>();
+  readonly #repairing = new Set<number>();
   readonly #leaderByEpoch = new Map<number, string>();
 
   constructor(ledger: Ledger) {
@@ -83,6 +85,12 @@ export class Durability {
 
   wasDamaged(sid: number): boolean {
     return this.#damaged.has(sid);
+  }
+
+  /** A repair lasts from the first report of damage until the server serves without any. */
+  onStatus(sid: number, { damage, serving }: PeerStatus): void {
+    if (damage !== null) this.#repairing.add(sid);
+    else if (serving) this.#repairing.delete(sid);
   }
 
   /** A server that serves clients has regained any data that it lost. */
@@ -164,7 +172,7 @@ export class Durability {
     const { heldZxid } = holding;
     const isKept = history.has(heldZxid);
     // A repair also installs a snapshot, which precedes the proposals that are outstanding then.
-    const mayTakeSnapshot = this.hasUndeclared || this.wasDamaged(sid);
+    const mayTakeSnapshot = this.hasUndeclared || this.#repairing.has(sid);
     expectThat(
       isKept || (mayTakeSnapshot && this.#isOnQuorum(heldZxid)),
       KEPT,
