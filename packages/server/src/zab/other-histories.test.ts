@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { makeZxid, ServerState } from '@zabra/protocol';
+import { makeZxid, ServerState, SID_NONE } from '@zabra/protocol';
 import { OtherHistories, SINCE_NEVER } from './other-histories.ts';
 import type { Vote } from './vote.ts';
 
@@ -24,4 +24,24 @@ test('OtherHistories records whether each member seen in this election has a his
   assert.deepEqual([histories.knowsNoId(2), histories.knowsNoId(3)], [true, true]);
   histories.onLooking();
   assert.deepEqual([histories.knowsNoId(2), histories.knowsNoId(3)], [false, false]);
+});
+
+test('an Apache member counts as empty until a vote shows an epoch of its own', () => {
+  const empty = { ...vote, zxid: 0, peerEpoch: 0 };
+  const rows: [later: Vote, isEmpty: boolean][] = [
+    [vote, false],
+    [{ ...vote, leader: SID_NONE }, false],
+    [empty, true],
+    [{ ...empty, leader: SID_NONE }, true],
+    // These carry the epoch of the candidate or leader, even before synchronization.
+    [{ ...vote, leader: 3 }, true],
+    [{ ...vote, leader: 3, state: ServerState.FOLLOWING }, true],
+    [{ ...vote, state: ServerState.LEADING }, true],
+  ];
+  for (const [later, isEmpty] of rows) {
+    const histories = new OtherHistories();
+    histories.onVote(2, empty, null);
+    histories.onVote(2, later, null);
+    assert.equal(histories.isWithout(2, 77), isEmpty, JSON.stringify(later));
+  }
 });
