@@ -5,7 +5,8 @@
 ;; `sums` adds up the bytes, `earlier` adds up `sums` as it was before each step, so that sixteen
 ;; times it is the part of earlier steps in b, and `weighted` is the part of each step itself.
 (module
-  (memory (export "memory") 1)
+  ;; Without a maximum, V8 reserves as much of a limited address space (`ulimit -v`) as it can.
+  (memory (export "memory") 1 1)
   (func $total (param $v v128) (result i32)
     (i32.add
       (i32.add (i32x4.extract_lane 0 (local.get $v)) (i32x4.extract_lane 1 (local.get $v)))
