@@ -90,6 +90,7 @@ const METERS: ReadonlySet<string> = new Set([
   'peer/clients/write-window',
   'ops/acl/acl-fix-up',
   'ops/base/bulk-work',
+  'ops/demand',
   'ops/acl/permission',
   'peer/clients/admission',
   'peer/clients/scheduler',
