@@ -96,6 +96,16 @@ describe('simulate', () => {
     assert.ok(plan.changes.spareCount > 0);
   });
 
+  it('leaves observers a follower when one weighted voter is a quorum', () => {
+    const { failure, plan } = simulate(340_138_907_895, null);
+    assert.ok(plan.hasObserverMasters);
+    assert.equal(failure, null);
+  });
+
+  it('lets a removed voter give up a history without client writes', () => {
+    assert.equal(simulate(340_138_910_378, null).failure, null);
+  });
+
   it('wipes no volume while only one other member has data (seed 673)', () => {
     const { failure, plan } = simulate(673, null);
     assert.equal(failure, null);

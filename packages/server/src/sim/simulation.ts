@@ -242,8 +242,9 @@ class Simulation {
     this.#prng.shuffle(voters);
     const { configurations } = this.#ensemble.checkers;
     const isUp = (sid: number): boolean => servers[sid - 1]?.isRunning ?? false;
-    // With weights, one server can be a quorum, but it serves no clients if leaderServes is off.
-    const upMin = this.#plan.leaderServes ? 1 : Math.min(2, voters.length);
+    // With weights, one server can be a quorum, but clients or observers may need a follower.
+    const needsFollower = !this.#plan.leaderServes || (hasObserverMasters && observerCount > 0);
+    const upMin = needsFollower ? Math.min(2, voters.length) : 1;
     const isEnough = (): boolean =>
       configurations.isLatestQuorum(isUp) && voters.filter((v) => v.isRunning).length >= upMin;
     for (const server of voters) {

@@ -74,6 +74,11 @@ export class Configurations {
     return isQuorumOf(this.latest, has);
   }
 
+  /** True if a configuration in which `sid` is no voter was committed after `zxid`. */
+  isRetiredAfter(sid: number, zxid: number): boolean {
+    return this.#committed.some((one) => one.zxid > zxid && !one.voters.has(sid));
+  }
+
   /** The configurations that apply at `zxid`. A reconfiguration needs both the old and the new. */
   #inForce(zxid: number): Configuration[] {
     const past = this.#committed.filter((one) => one.zxid <= zxid);

@@ -155,8 +155,10 @@ export class QuorumWire {
         const held = () => `${where()}, its disk ends at ${zxidToHex(lastZxid)}`;
         expectThat(zxid === 0 || this.#ledger.isEndOf(zxid, lastZxid), SPEAK, held);
         // A learner may discard a never-committed history in favor of a member that has data.
-        // An observer is in no quorum, so nothing depends on its history.
-        const isFree = c.isObserver || this.#ledger.committedUpTo(Math.max(lastZxid, 0)) === 0;
+        // No quorum depends on the history of an observer, or of a voter that has been removed.
+        const endZxid = Math.max(lastZxid, 0);
+        const isRetired = this.#ledger.configurations.isRetiredAfter(c.learnerSid, endZxid);
+        const isFree = c.isObserver || isRetired || this.#ledger.committedUpTo(endZxid) === 0;
         const isGivenUp = epoch === 0 && isFree;
         const isTrue = epoch === -1 || epoch === history.currentEpoch || isGivenUp;
         expectThat(
