@@ -103,7 +103,12 @@ describe('simulate', () => {
   });
 
   it('lets a removed voter give up a history without client writes', () => {
-    assert.equal(simulate(340_138_910_378, null).failure, null);
+    const yielded = new Set<string>();
+    const onLine = (_atUs: number, where: string, what: string): void => {
+      if (what.includes('Preferring server')) yielded.add(where);
+    };
+    assert.equal(simulate(340_138_910_378, { onLine }).failure, null);
+    assert.deepEqual([...yielded], ['server 1']);
   });
 
   it('wipes no volume while only one other member has data (seed 673)', () => {

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { OpCode, PacketType } from '@zabra/protocol';
+import { OpCode, PacketType, utf8Encode, zxidToHex } from '@zabra/protocol';
 import { OwnPacket } from '../../zab/own-packets.ts';
-import { txnBytes } from './txn.test-kit.ts';
+import { type TxnSketch, txnBytes } from './txn.test-kit.ts';
 import { EPOCH_1, ONE, TWO, WireBench } from './wire.test-kit.ts';
 
 const { FOLLOWERINFO, LEADERINFO, ACKEPOCH, ACK, UPTODATE, PROPOSAL, COMMIT, PING } = PacketType;
@@ -13,13 +13,39 @@ function proposal(zxid: number): Uint8Array {
   return txnBytes({ zxid, type: OpCode.createSession });
 }
 
+/**
+ * Commits a session, a znode, and a configuration with `voters`. Server 2, whose disk ends at
+ * `heldZxid`, then claims to have no epoch.
+ */
+function giveUp(bench: WireBench, heldZxid: number, voters: readonly number[]): void {
+  const zxid = TWO + 1;
+  const lines = voters.map((sid) => `server.${sid}=10.0.0.${sid}:2888:3888:participant`);
+  const data = utf8Encode([...lines, `version=${zxidToHex(zxid)}`].join('\n'));
+  const sketches: TxnSketch[] = [
+    { zxid: ONE, type: OpCode.createSession },
+    { zxid: TWO, type: OpCode.create, cxid: 1, path: '/a', value: 1 },
+    { zxid, type: OpCode.reconfig, cxid: 2, path: '/zookeeper/config', data },
+  ];
+  bench.serve();
+  for (const bytes of sketches.map(txnBytes)) bench.ledger.onSeen(bytes, 0, bytes.length);
+  bench.ledger.onApplied(1, zxid, bench.durability.history(1));
+  bench.store(2, `snapshot.${zxidToHex(heldZxid)}`, '');
+  bench.says(bench.learner, ACKEPOCH, 0, new Uint8Array(4));
+}
+
 describe('QuorumWire', () => {
   it('accepts a correct exchange between a leader and a learner', () => {
     const bench = new WireBench().serve();
     bench.says(bench.leader, PROPOSAL, ONE, proposal(ONE));
   });
 
+  it('lets a removed voter give up a history that has only sessions', () => {
+    assert.doesNotThrow(() => giveUp(new WireBench(), ONE, [1]));
+  });
+
   const wrong: readonly [string, RegExp, (bench: WireBench) => void][] = [
+    ['a voter that gives up a session', /epoch 0, on disk 1/, (b) => giveUp(b, ONE, [1, 2])],
+    ['a removed voter that gives up a znode', /epoch 0, on disk 1/, (b) => giveUp(b, TWO, [1])],
     [
       'NEWLEADER before the epoch is stored',
       /that it reports is on disk/,

@@ -154,12 +154,7 @@ export class QuorumWire {
         const { lastZxid } = history;
         const held = () => `${where()}, its disk ends at ${zxidToHex(lastZxid)}`;
         expectThat(zxid === 0 || this.#ledger.isEndOf(zxid, lastZxid), SPEAK, held);
-        // A learner may discard a never-committed history in favor of a member that has data.
-        // No quorum depends on the history of an observer, or of a voter that has been removed.
-        const endZxid = Math.max(lastZxid, 0);
-        const isRetired = this.#ledger.configurations.isRetiredAfter(c.learnerSid, endZxid);
-        const isFree = c.isObserver || isRetired || this.#ledger.committedUpTo(endZxid) === 0;
-        const isGivenUp = epoch === 0 && isFree;
+        const isGivenUp = epoch === 0 && this.#mayGiveUp(c, Math.max(lastZxid, 0));
         const isTrue = epoch === -1 || epoch === history.currentEpoch || isGivenUp;
         expectThat(
           isTrue,
@@ -172,6 +167,19 @@ export class QuorumWire {
         this.#onAck(c, zxid, where);
         break;
     }
+  }
+
+  /**
+   * A learner may discard its history in favor of a member that has data, if no quorum depends on
+   * it. A removed voter must still keep the znodes of clients (ADR 25).
+   */
+  #mayGiveUp(c: Conversation, endZxid: number): boolean {
+    const { configurations, model } = this.#ledger;
+    if (c.isObserver || this.#ledger.committedUpTo(endZxid) === 0) return true;
+    const isBare = [...model.history.childrenAt('/', endZxid)].every(
+      (name) => name === 'zookeeper',
+    );
+    return isBare && configurations.isRetiredAfter(c.learnerSid, endZxid);
   }
 
   #onAck(c: Conversation, zxid: number, where: () => string): void {

@@ -41,6 +41,7 @@ export function txnBytes(sketch: TxnSketch): Uint8Array {
     writeCreateTxn(w, { path, data, acl, ephemeral, parentCversion: value });
   } else if (type === OpCode.delete) writeDeleteTxn(w, { path });
   else if (type === OpCode.setData) writeSetDataTxn(w, { path, data, version: value });
+  else if (type === OpCode.reconfig) writeSetDataTxn(w, { path, data, version: -1 });
   else if (type === OpCode.createSession) writeCreateSessionTxn(w, { timeoutMs: 4000 });
   else if (type === OpCode.closeSession) writeCloseSessionTxn(w, { paths: sketch.paths ?? [] });
   else writeErrorTxn(w, { err: value });

@@ -57,8 +57,13 @@ export class WireBench {
   }
 
   epoch(sid: number, name: string, epoch: number): this {
+    return this.store(sid, name, String(epoch));
+  }
+
+  /** Stores a file in the snapshot directory. */
+  store(sid: number, name: string, text: string): this {
     const replace = { kind: 'replace', directory: 'snap', name } as const;
-    const bytes = utf8Encode(String(epoch));
+    const bytes = utf8Encode(text);
     this.#disks[sid - 1]?.submit({ ...replace, token: ++this.#token, bytes });
     this.clock.runUntil(this.clock.nowUs + 1_000_000);
     return this;
