@@ -82,7 +82,9 @@ class PodCompanion {
     while (performance.now() < untilMs) {
       const { sid, ensemble } = this.#status();
       if (ensemble === null) return;
-      const turn = turnToStop(ensemble, sid, await this.#states(ensemble, []));
+      const states = await this.#states(ensemble, []);
+      // The voters may have changed while the pods were asked.
+      const turn = turnToStop(this.#status().ensemble ?? ensemble, sid, states);
       if (turn === 'later') laterMs = performance.now();
       if (turn === 'now' || performance.now() - laterMs > TURN_MS) return;
       // No pod can join a member that has lost its name, as when the ensemble is stopped.

@@ -31,6 +31,9 @@ function statesOf(text: string): Map<number, PodState> {
 /** How many of the remaining pods Kubernetes replaces at a time, starting with the highest. */
 type Restart = 'none' | 'one' | 'all';
 
+/** `stale`: the size in a file that is not updated yet, which may have missed several changes. */
+type Sizes = readonly [from: number, to: number, stale: number];
+
 /**
  * A StatefulSet whose size has just changed. Each step of a pod is its next possible action. As
  * with the policy Parallel, a rollout does not wait for the surplus pods.
@@ -42,13 +45,16 @@ class Model {
   /** The pods that the rollout has yet to terminate. */
   readonly outdated: Set<number>;
   readonly #states = new Map<number, PodState>();
-  readonly #sizes: readonly [number, number];
+  readonly #sizes: Sizes;
   readonly #restart: Restart;
   /** The pods whose file has the new size. */
   readonly #informed = new Set<number>();
+  /** The pods that have decided to exit, but still answer. */
+  readonly #exiting = new Set<number>();
 
-  constructor(from: number, to: number, restart: Restart) {
-    this.#sizes = [from, to];
+  constructor(sizes: Sizes, restart: Restart) {
+    const [from, to] = sizes;
+    this.#sizes = sizes;
     this.#restart = restart;
     this.voters = upTo(from);
     this.outdated = new Set(restart === 'none' ? [] : upTo(Math.min(from, to)));
@@ -66,19 +72,20 @@ class Model {
 
   /** `isNotified`: the kubelet delivers the pod's signal, or else updates its file. */
   step(sid: number, isNotified: boolean): void {
-    const [from, to] = this.#sizes;
+    const [, to, stale] = this.#sizes;
     const state = this.#states.get(sid) ?? 'down';
     if (state === 'down') {
       if (sid > to) return;
       this.#states.set(sid, 'following');
       this.#informed.add(sid);
-    } else if (state === 'stopping') this.#stop(sid);
+    } else if (this.#exiting.delete(sid)) this.#states.set(sid, 'down');
+    else if (state === 'stopping') this.#stop(sid);
     else if (isNotified && this.#isDeleted(sid)) {
       this.#states.set(sid, 'stopping');
       this.outdated.delete(sid);
     } else {
       if (isNotified) this.#informed.add(sid);
-      this.#change(sid, this.#informed.has(sid) ? to : from);
+      this.#change(sid, this.#informed.has(sid) ? to : stale);
     }
   }
 
@@ -94,7 +101,8 @@ class Model {
   #stop(sid: number): void {
     const isOverdue = this.isOverdue && this.voters.length === 2 && sid <= this.#sizes[1];
     const turn = turnToStop(configOf(this.voters), sid, this.#states);
-    if (turn !== 'later' || isOverdue || this.#sizes[1] === 0) this.#states.set(sid, 'down');
+    const mayExit = turn === 'now' || (turn === 'next' && this.#exiting.size === 0);
+    if (mayExit || isOverdue || this.#sizes[1] === 0) this.#exiting.add(sid);
   }
 
   #change(sid: number, replicas: number): void {
@@ -110,7 +118,8 @@ class Model {
 }
 
 const SIZE_MAX = 7;
-const STEPS = fc.array(fc.tuple(fc.integer({ min: 1, max: SIZE_MAX }), fc.boolean()), {
+const SIZE = fc.integer({ min: 1, max: SIZE_MAX });
+const STEPS = fc.array(fc.tuple(SIZE, fc.boolean()), {
   maxLength: 40,
   size: 'max',
 });
@@ -122,8 +131,8 @@ const ROUNDS = upTo(5 * SIZE_MAX).flatMap(() => ROUND);
 
 function checkChange(from: number, to: number, restart: Restart): void {
   const name = `from ${from} to ${to}, restarting ${restart}`;
-  const property = fc.property(STEPS, (some) => {
-    const model = new Model(from, to, restart);
+  const property = fc.property(STEPS, to === 0 ? fc.constant(from) : SIZE, (some, stale) => {
+    const model = new Model([from, to, stale], restart);
     for (const [index, [sid, isNotified]] of [...some, ...ROUNDS].entries()) {
       model.isOverdue = index > some.length + ROUNDS.length / 2;
       model.step(sid, isNotified);
@@ -132,12 +141,12 @@ function checkChange(from: number, to: number, restart: Restart): void {
       const isReturning = restart !== 'none' && !model.running.includes(1);
       const mayPause = isReturning || (restart !== 'none' && count <= 2);
       assert.ok(model.hasQuorum || mayPause || to === 0, name);
-      assert.ok(count >= (Math.min(from, to) || from), name);
+      assert.ok(count >= Math.min(from, to || from, stale), name);
     }
     const { voters, running, outdated } = model;
     assert.deepEqual([voters, running, outdated.size], [upTo(to || from), upTo(to), 0], name);
   });
-  fc.assert(property, { numRuns: 8, examples: [[[]]] });
+  fc.assert(property, { numRuns: 8, examples: [[[], from]] });
 }
 
 for (const restart of ['none', 'one', 'all'] as const) {
@@ -176,6 +185,8 @@ it('makes no change that the states of the pods do not support', () => {
     [3, 1, 'L F s'],
     [3, 1, 'L w d'],
     [5, 3, 'L d d s s'],
+    [5, 3, 'L s d s s'],
+    [5, 3, 'L s s s s'],
     [1, 3, 'L F d'],
     [1, 3, 'L F s'],
     [1, 3, 'L F L'],

@@ -78,9 +78,12 @@ export function nextChange(
     const running = surplus.filter((sid) => isStaying(states.get(sid)));
     if (running.length > 0) return `${running.map(describe).join(', ')}, and not stopping`;
     const remaining = makeVerifier(surplus.reduce(without, config));
-    // A stopping pod stays for as long as the new quorum needs it.
+    // A pod whose turn has come may exit before it learns that the new quorum needs it.
+    const areHeld = makeVerifier(config).voters.every(
+      (sid) => states.get(sid) !== 'stopping' || turnToStop(config, sid, states) === 'later',
+    );
     const counts = (state: PodState | undefined): boolean =>
-      isServing(state) || state === 'stopping';
+      isServing(state) || (state === 'stopping' && areHeld);
     // One change, because a configuration in between could depend on pods that have stopped.
     if (remaining.isQuorum((sid) => counts(states.get(sid)))) {
       return { leaving: surplus.map(String), version };
