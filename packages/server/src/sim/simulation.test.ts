@@ -111,6 +111,12 @@ describe('simulate', () => {
     assert.deepEqual([...yielded], ['server 1']);
   });
 
+  it('keeps an empty voter waiting while the member with the newest history cannot lead', () => {
+    const { failure, plan } = simulate(709_499_775_738, null);
+    assert.equal(failure, null);
+    assert.ok(plan.faults.loseVolume > 0);
+  });
+
   it('wipes no volume while only one other member has data (seed 673)', () => {
     const { failure, plan } = simulate(673, null);
     assert.equal(failure, null);

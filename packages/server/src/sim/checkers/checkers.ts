@@ -58,10 +58,8 @@ export class Checkers {
     this.durability = new Durability(this.ledger);
     this.sessions = new Sessions(this.ledger);
     this.#quorumWire = new QuorumWire(this.ledger, this.durability);
-    this.#electionWire = new ElectionWire(
-      this.ledger,
-      (sid, version) => this.#onClaimed(sid, version),
-      (sid) => this.durability.wasDamaged(sid),
+    this.#electionWire = new ElectionWire(this.ledger, this.durability, (sid, version) =>
+      this.#onClaimed(sid, version),
     );
   }
 

@@ -6,8 +6,9 @@
  *   quorum.
  * - Each epoch has only one leader.
  * - Once a disk holds a committed transaction, the disk never loses that transaction.
+ * - A member that lost its volume votes for no history that lacks an earlier commit (ADR 11).
  *
- * These are invariants I1 to I3 and I9 to I11 of quorum-protocol.md 21.
+ * The first four are invariants I1 to I3 and I9 to I11 of quorum-protocol.md 21.
  */
 
 import { zxidToHex } from '@zabra/protocol';
@@ -22,6 +23,7 @@ const QUORUM = 'A committed transaction is on the disks of a quorum';
 const ESTABLISHED = 'An established leader has its history and epoch on the disks of a quorum';
 const ONE_LEADER = 'Each epoch has one leader';
 const KEPT = 'A disk keeps the committed transactions that it held';
+const VOTE = 'A member that lost its volume votes only for a history with all committed writes';
 const EPOCHS = 'Epochs on disk never decrease, and currentEpoch never exceeds acceptedEpoch';
 
 interface Holding {
@@ -49,6 +51,8 @@ export class Durability {
   readonly #damaged = new Set<number>();
   readonly #repairing = new Set<number>();
   readonly #leaderByEpoch = new Map<number, string>();
+  /** By sid, the last committed zxid at the time when the server lost its volume. */
+  readonly #committedAtLoss = new Map<number, number>();
 
   constructor(ledger: Ledger) {
     this.#ledger = ledger;
@@ -73,6 +77,15 @@ export class Durability {
    */
   onVolumeLost(sid: number, disk: SimDisk): void {
     this.addServer(sid, disk, this.history(sid));
+    this.#committedAtLoss.set(sid, this.#ledger.lastCommittedZxid);
+  }
+
+  /** A server votes for a candidate whose history ends at `zxid`. */
+  onVote(sid: number, zxid: number): void {
+    if (zxid <= 0 || !this.history(sid).isEmpty) return;
+    const committed = this.#committedAtLoss.get(sid) ?? 0;
+    const found = () => `server ${sid} votes for ${zxidToHex(zxid)} < ${zxidToHex(committed)}`;
+    expectThat(zxid >= committed, VOTE, found);
   }
 
   /**

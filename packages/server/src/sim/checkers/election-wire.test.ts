@@ -19,7 +19,7 @@ describe('ElectionWire', () => {
 
   it('requires a vote for oneself to match the current or an earlier disk state', () => {
     const bench = new WireBench(ELECTION_PORT);
-    const wire = new ElectionWire(bench.ledger, () => undefined);
+    const wire = new ElectionWire(bench.ledger, bench.durability, () => undefined);
     const history = bench.durability.history(2);
     wire.onStarted(2, history);
     const w = new JuteWriter();
@@ -38,7 +38,7 @@ describe('ElectionWire', () => {
   it('forgets disk states from before the process started', () => {
     const bench = new WireBench(ELECTION_PORT);
     bench.epoch(2, 'acceptedEpoch', 2).epoch(2, 'currentEpoch', 2);
-    const wire = new ElectionWire(bench.ledger, () => undefined);
+    const wire = new ElectionWire(bench.ledger, bench.durability, () => undefined);
     wire.onStarted(2, bench.durability.history(2));
     const w = new JuteWriter();
     writeInit(w, 2, [{ host: '10.0.0.2', port: 3888 }], false);

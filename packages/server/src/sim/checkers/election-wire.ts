@@ -16,6 +16,7 @@ import {
   zxidToHex,
 } from '@zabra/protocol';
 import type { Endpoint } from '../world/sim-net.ts';
+import type { Durability } from './durability.ts';
 import type { DurableHistory } from './durable-history.ts';
 import type { Ledger } from './ledger.ts';
 import { expectThat } from './violation.ts';
@@ -39,16 +40,11 @@ export class ElectionWire {
   readonly #states = new Map<number, Map<number, Set<number>>>();
   /** Sids whose disk has no transaction. */
   readonly #isBare = new Set<number>();
-  readonly #wasDamaged: (sid: number) => boolean;
+  readonly #durability: Durability;
 
-  /** The claims of a damaged member are checked on the quorum port, where they take effect. */
-  constructor(
-    ledger: Ledger,
-    onClaimed: OnClaimed,
-    wasDamaged: (sid: number) => boolean = () => false,
-  ) {
+  constructor(ledger: Ledger, durability: Durability, onClaimed: OnClaimed) {
     this.#ledger = ledger;
-    this.#wasDamaged = wasDamaged;
+    this.#durability = durability;
     this.#onClaimed = onClaimed;
   }
 
@@ -96,8 +92,10 @@ export class ElectionWire {
     const vote = readNotification(r);
     const version = /version=([0-9a-f]+)$/.exec(vote?.config ?? '')?.[1] ?? '0';
     this.#onClaimed(sid, Number.parseInt(version, 16));
-    if (vote === null || vote.state !== ServerState.LOOKING || vote.leader !== sid) return;
-    if (this.#wasDamaged(sid)) return;
+    if (vote === null || vote.state !== ServerState.LOOKING) return;
+    this.#durability.onVote(sid, vote.zxid);
+    // The claims of a damaged member are checked on the quorum port, where they take effect.
+    if (vote.leader !== sid || this.#durability.wasDamaged(sid)) return;
     const { peerEpoch, zxid } = vote;
     // A member without transactions may discard its epoch in favor of a member that has data.
     if (peerEpoch === 0 && zxid === 0 && this.#isBare.has(sid)) return;

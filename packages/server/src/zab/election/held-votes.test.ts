@@ -45,6 +45,32 @@ test('votes for a history are released once all voters have voted in one round',
   ]);
 });
 
+test('only the newest history is released, even if its voter cannot lead', () => {
+  for (const candidate of [2, SID_NONE]) {
+    const votes = new HeldVotes(3);
+    told(votes, heard(1, 1, 5, 1));
+    assert.deepEqual(told(votes, heard(2, candidate, 9, 1)), [
+      [1, SID_NONE],
+      [2, candidate],
+    ]);
+  }
+});
+
+test('a voter that cannot lead does not hold back a candidate with the same history', () => {
+  const votes = new HeldVotes(3);
+  told(votes, heard(1, 1, 9, 1));
+  assert.deepEqual(told(votes, heard(2, SID_NONE, 9, 1))[0], [1, 1]);
+});
+
+test('a voter without weight does not hold back a candidate', () => {
+  const weights = 'group.1=1:2:3\nweight.1=1\nweight.2=0\nweight.3=1\n';
+  const weighted = [makeVerifier(configOf(weights + THREE_TEXT))];
+  const votes = new HeldVotes(3);
+  const both = [heard(1, 1, 5, 1), heard(2, 2, 9, 1)];
+  const [, released] = both.map((one) => votes.onHeard(one, weighted, () => true));
+  assert.deepEqual(released, both);
+});
+
 test('a vote for a lost history of this member does not release votes for other histories', () => {
   const votes = new HeldVotes(3);
   assert.deepEqual(told(votes, heard(1, 3, 9, 1)), [[1, SID_NONE]]);

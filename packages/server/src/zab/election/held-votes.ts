@@ -4,12 +4,14 @@
  * replaced. If the only other server that has them is down, a quorum could elect a leader that
  * lacks them.
  *
- * Incoming votes are therefore held back until every voter has voted in the same round. A vote that
- * names an existing leader is counted immediately.
+ * Incoming votes are therefore held back until every voter has voted in the same round. Only the
+ * votes for the newest history in that round are then counted, even if no server with that history
+ * can lead yet. A vote that names an existing leader is counted immediately.
  */
 
 import { type Notification, ServerState, SID_NONE } from '@zabra/protocol';
 import type { QuorumVerifier } from '../quorum-verifier.ts';
+import { isBetter } from '../vote.ts';
 
 export interface HeardVote {
   readonly sid: number;
@@ -40,19 +42,18 @@ export class HeldVotes {
       this.#heard.delete(sid);
       return [heard];
     }
-    const hasHistory = vote.zxid > 0 || vote.peerEpoch > 0;
     // A vote for this server's lost history says nothing about what the others have.
-    const isOutdated = hasHistory && vote.leader === this.#ownSid;
+    const isOutdated = hasHistory(vote) && vote.leader === this.#ownSid;
     if (isOutdated) this.#heard.delete(sid);
     else this.#heard.set(sid, heard);
     const round = vote.electionEpoch;
-    if (!isOutdated && this.#isComplete(round, verifiers, isConnected)) {
-      return [...this.#heard.values()].filter((other) => other.vote.electionEpoch === round);
-    }
-    // Having followers does not make us the leader: they may have heard a voter that we cannot.
-    if (!isLooking) return [];
-    // The vote still conveys the round number.
-    return hasHistory ? [{ ...heard, vote: { ...vote, leader: SID_NONE } }] : [heard];
+    if (isOutdated || !this.#isComplete(round, verifiers, isConnected)) return withheld(heard);
+    const all = [...this.#heard.values()].filter((other) => other.vote.electionEpoch === round);
+    // A voter without weight never leads, and no commit depends on its log.
+    const weighted = all.filter((other) => verifiers.some((one) => one.weightOf(other.sid) > 0));
+    return all.flatMap((one) =>
+      weighted.some((other) => isNewer(other.vote, one.vote)) ? withheld(one) : [one],
+    );
   }
 
   #isComplete(
@@ -65,4 +66,21 @@ export class HeldVotes {
       (this.#heard.get(sid)?.vote.electionEpoch === round && isConnected(sid));
     return verifiers.every(({ voters }) => voters.every(isHeard));
   }
+}
+
+function hasHistory({ zxid, peerEpoch }: Notification): boolean {
+  return zxid > 0 || peerEpoch > 0;
+}
+
+function isNewer(one: Notification, other: Notification): boolean {
+  return isBetter(one.peerEpoch, one.zxid, 0, other.peerEpoch, other.zxid, 0);
+}
+
+/** What remains of a vote that must not elect a leader. */
+function withheld(heard: HeardVote): readonly HeardVote[] {
+  const { vote } = heard;
+  // Having followers does not make us the leader: they may have heard a voter that we cannot.
+  if (vote.state !== ServerState.LOOKING) return [];
+  // The vote still conveys the round number.
+  return hasHistory(vote) ? [{ ...heard, vote: { ...vote, leader: SID_NONE } }] : [heard];
 }
