@@ -117,6 +117,12 @@ describe('simulate', () => {
     assert.ok(plan.faults.loseVolume > 0);
   });
 
+  it('lets an observer that lost its volume ask for any candidate', () => {
+    const { failure, plan } = simulate(1_044_844_066_419, null);
+    assert.equal(failure, null);
+    assert.ok(plan.faults.loseVolume > 0 && plan.observerCount > 0);
+  });
+
   it('wipes no volume while only one other member has data (seed 673)', () => {
     const { failure, plan } = simulate(673, null);
     assert.equal(failure, null);

@@ -15,6 +15,7 @@ import {
   ServerState,
   zxidToHex,
 } from '@zabra/protocol';
+import { sidOf } from '../world/member-config.ts';
 import type { Endpoint } from '../world/sim-net.ts';
 import type { Durability } from './durability.ts';
 import type { DurableHistory } from './durable-history.ts';
@@ -81,19 +82,22 @@ export class ElectionWire {
       const length = r.int();
       if (r.end - r.position < length) break;
       position = r.position + length;
-      this.#onVote(sid, new JuteReader().reset(ear.held.buffer, r.position, position));
+      const vote = new JuteReader().reset(ear.held.buffer, r.position, position);
+      this.#onVote(sid, sidOf(from.other.host), vote);
     }
     const rest = ear.held.buffer.slice(position, ear.held.position);
     ear.held.reset();
     ear.held.raw(rest, 0, rest.length);
   }
 
-  #onVote(sid: number, r: JuteReader): void {
+  #onVote(sid: number, toSid: number, r: JuteReader): void {
     const vote = readNotification(r);
     const version = /version=([0-9a-f]+)$/.exec(vote?.config ?? '')?.[1] ?? '0';
     this.#onClaimed(sid, Number.parseInt(version, 16));
     if (vote === null || vote.state !== ServerState.LOOKING) return;
-    this.#durability.onVote(sid, vote.zxid);
+    // An observer's questions, and the answers to them, elect no leader.
+    const { voters } = this.#ledger.configurations.latest;
+    if (voters.has(sid) && voters.has(toSid)) this.#durability.onVote(sid, vote.zxid);
     // The claims of a damaged member are checked on the quorum port, where they take effect.
     if (vote.leader !== sid || this.#durability.wasDamaged(sid)) return;
     const { peerEpoch, zxid } = vote;
