@@ -306,6 +306,14 @@ export const MUTATIONS: readonly Mutation[] = [
     plan: 'losingPlan',
   },
   {
+    rule: 'No vote is sent after the election or role that it belongs to',
+    file: 'zab/election/election-mesh.js',
+    find: 'peer.withdraw();',
+    replace: ';',
+    property: /^A member votes for itself/,
+    seeds: SEEDS_QUICK,
+  },
+  {
     rule: 'Votes are ordered by epoch first',
     file: 'zab/vote.js',
     find: `if (epoch !== thanEpoch)

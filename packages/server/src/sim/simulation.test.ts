@@ -53,13 +53,14 @@ describe('simulate', () => {
     assert.ok(plan.changes.everyUs > 0 && plan.hierarchy.groups.length > 0);
   });
 
-  it('helps only the servers that know no current address (seed 59555226781)', () => {
+  it('helps only the servers that know no current address', () => {
     const helped: string[] = [];
     const onLine = (_atUs: number, where: string, what: string): void => {
       if (where === 'simulation') helped.push(...(what.match(/(?<=^tells server )\d+/) ?? []));
     };
-    assert.equal(simulate(59_555_226_781, { onLine }).failure, null);
-    assert.deepEqual(helped, ['2', '3']);
+    const plan = drawPlan(new Prng(59_555_226_781).fork());
+    assert.equal(simulate(26, { onLine }, plan).failure, null);
+    assert.deepEqual(helped, ['1']);
   });
 
   it('assigns no second history id if a leader did not propagate the first (seed 1660)', () => {
@@ -102,17 +103,23 @@ describe('simulate', () => {
     assert.equal(failure, null);
   });
 
-  it('lets a removed voter give up a history without client writes', () => {
-    const yielded = new Set<string>();
+  it('lets a member whose log holds only a session yield to one with data', () => {
+    let hasYielded = false;
     const onLine = (_atUs: number, where: string, what: string): void => {
-      if (what.includes('Preferring server')) yielded.add(where);
+      hasYielded ||= where === 'server 3' && what.includes('Preferring server');
     };
-    assert.equal(simulate(340_138_910_378, { onLine }).failure, null);
-    assert.deepEqual([...yielded], ['server 1']);
+    assert.equal(simulate(227_772_876_788, { onLine }).failure, null);
+    assert.ok(hasYielded);
   });
 
   it('keeps an empty voter waiting while the member with the newest history cannot lead', () => {
     const { failure, plan } = simulate(709_499_775_738, null);
+    assert.equal(failure, null);
+    assert.ok(plan.faults.loseVolume > 0);
+  });
+
+  it('shows an empty voter no old vote of a leader that has just stepped down', () => {
+    const { failure, plan } = simulate(227_772_874_075, null);
     assert.equal(failure, null);
     assert.ok(plan.faults.loseVolume > 0);
   });

@@ -250,6 +250,7 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
     this.role = null;
     this.preVote.onRoleOver();
     this.#pending.onRoleOver(hasServed);
+    this.mesh.withdrawVotes();
     this.#election.stop();
   }
 
@@ -260,6 +261,7 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
     this.#hasStrangerToCheck = true;
     this.#decided = null;
     this.#readOnly.end();
+    this.mesh.withdrawVotes();
     if (vote.leader === this.sid) this.#pending.forget();
     this.#parts.server.stats.electionTimeMs.add(this.nowMs() - this.#lookingSinceMs);
     return vote;

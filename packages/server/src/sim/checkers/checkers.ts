@@ -66,7 +66,7 @@ export class Checkers {
   onStarted(sid: number, life: number): void {
     this.#lives.set(sid, life);
     this.#seenZxids.set(sid, -1);
-    this.#electionWire.onStarted(sid, this.durability.history(sid));
+    this.#electionWire.forgetEarlier(sid, this.durability.history(sid));
   }
 
   /** A process has ended. `exit` is null for a crash. */
@@ -94,7 +94,9 @@ export class Checkers {
 
   onStored(sid: number, request: DiskRequest): void {
     this.durability.onStored(sid, request);
-    this.#electionWire.onDisk(sid, this.durability.history(sid));
+    const history = this.durability.history(sid);
+    if (this.#roles.get(sid) === 'looking') this.#electionWire.onDisk(sid, history);
+    else this.#electionWire.forgetEarlier(sid, history);
   }
 
   onSent(from: Endpoint, sidOf: (host: string) => number, bytes: Uint8Array): void {

@@ -21,7 +21,7 @@ describe('ElectionWire', () => {
     const bench = new WireBench(ELECTION_PORT);
     const wire = new ElectionWire(bench.ledger, bench.durability, () => undefined);
     const history = bench.durability.history(2);
-    wire.onStarted(2, history);
+    wire.forgetEarlier(2, history);
     const w = new JuteWriter();
     writeInit(w, 2, [{ host: '10.0.0.2', port: 3888 }], false);
     wire.onSent(bench.learner, 2, w.toBytes().slice(0, 10));
@@ -39,7 +39,7 @@ describe('ElectionWire', () => {
     const bench = new WireBench(ELECTION_PORT);
     bench.epoch(2, 'acceptedEpoch', 2).epoch(2, 'currentEpoch', 2);
     const wire = new ElectionWire(bench.ledger, bench.durability, () => undefined);
-    wire.onStarted(2, bench.durability.history(2));
+    wire.forgetEarlier(2, bench.durability.history(2));
     const w = new JuteWriter();
     writeInit(w, 2, [{ host: '10.0.0.2', port: 3888 }], false);
     wire.onSent(bench.learner, 2, w.toBytes());

@@ -1,7 +1,7 @@
 /**
  * Checks the election votes in a simulation. When a member votes for itself, the epoch and zxid in
- * the vote must match those on its disk. Members resend old votes when they reconnect, so a vote
- * may also match any earlier state of the disk since the member started.
+ * the vote must match those on its disk. A vote may also match an earlier state of the disk, but
+ * none from before the member started or last wrote as a leader or learner.
  *
  * See invariant I13 of quorum-protocol.md 21. Sections 2.2 and 2.3 of that document give the
  * message formats.
@@ -37,10 +37,8 @@ export class ElectionWire {
   readonly #ledger: Ledger;
   readonly #onClaimed: OnClaimed;
   readonly #ears = new Map<Endpoint, Ear>();
-  /** By sid and epoch: every zxid at which its disk has ended since its process began. */
+  /** By sid and epoch: every zxid at which its disk has ended since `forgetEarlier`. */
   readonly #states = new Map<number, Map<number, Set<number>>>();
-  /** Sids whose disk has no transaction. */
-  readonly #isBare = new Set<number>();
   readonly #durability: Durability;
 
   constructor(ledger: Ledger, durability: Durability, onClaimed: OnClaimed) {
@@ -49,15 +47,14 @@ export class ElectionWire {
     this.#onClaimed = onClaimed;
   }
 
-  onStarted(sid: number, history: DurableHistory): void {
+  /** From now on, no vote may describe an earlier state of the server's disk than this one. */
+  forgetEarlier(sid: number, history: DurableHistory): void {
     this.#states.set(sid, new Map());
     this.onDisk(sid, history);
   }
 
   /** Records a new state of the server's disk. */
   onDisk(sid: number, { currentEpoch, lastZxid }: DurableHistory): void {
-    if (lastZxid <= 0) this.#isBare.add(sid);
-    else this.#isBare.delete(sid);
     const ends = this.#states.get(sid);
     ends?.set(currentEpoch, (ends.get(currentEpoch) ?? new Set<number>()).add(lastZxid));
   }
@@ -101,8 +98,9 @@ export class ElectionWire {
     // The claims of a damaged member are checked on the quorum port, where they take effect.
     if (vote.leader !== sid || this.#durability.wasDamaged(sid)) return;
     const { peerEpoch, zxid } = vote;
-    // A member without transactions may discard its epoch in favor of a member that has data.
-    if (peerEpoch === 0 && zxid === 0 && this.#isBare.has(sid)) return;
+    // A member without clients' znodes may yield to a member that has data (ADR 25).
+    const isYielding = peerEpoch === 0 && zxid === 0;
+    if (isYielding && this.#ledger.isBareAt(this.#durability.history(sid).lastZxid)) return;
     const ends = [...(this.#states.get(sid)?.get(peerEpoch) ?? [])];
     expectThat(
       ends.some((end) => this.#ledger.isEndOf(zxid, end)),

@@ -119,6 +119,11 @@ export class Ledger {
     return zxid === lastTxn || (zxid > lastTxn && counterOf(zxid) === 0);
   }
 
+  /** Whether the committed tree at that zxid has no znode of a client. */
+  isBareAt(zxid: number): boolean {
+    return [...this.model.history.childrenAt('/', zxid)].every((name) => name === 'zookeeper');
+  }
+
   isCommitted(zxid: number): boolean {
     return this.committedUpTo(zxid) === zxid;
   }

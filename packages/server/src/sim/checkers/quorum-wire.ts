@@ -174,12 +174,9 @@ export class QuorumWire {
    * it. A removed voter must still keep the znodes of clients (ADR 25).
    */
   #mayGiveUp(c: Conversation, endZxid: number): boolean {
-    const { configurations, model } = this.#ledger;
-    if (c.isObserver || this.#ledger.committedUpTo(endZxid) === 0) return true;
-    const isBare = [...model.history.childrenAt('/', endZxid)].every(
-      (name) => name === 'zookeeper',
-    );
-    return isBare && configurations.isRetiredAfter(c.learnerSid, endZxid);
+    const ledger = this.#ledger;
+    if (c.isObserver || ledger.committedUpTo(endZxid) === 0) return true;
+    return ledger.isBareAt(endZxid) && ledger.configurations.isRetiredAfter(c.learnerSid, endZxid);
   }
 
   #onAck(c: Conversation, zxid: number, where: () => string): void {

@@ -375,6 +375,17 @@ test('a lost connection is redialed when a message is waiting for it', () => {
   assert.equal(host.dials.length, 2);
 });
 
+test('a withdrawn vote is not sent on a later connection', () => {
+  const host = new Host(3);
+  host.mesh.send(1, vote(1));
+  host.mesh.withdrawVotes();
+  const { link } = host.lastDial;
+  host.mesh.onDialed(link);
+  assert.deepEqual(said(link), ['INIT v1 3 own:5']);
+  host.mesh.send(1, vote(2));
+  assert.deepEqual(said(link), ['vote 2']);
+});
+
 test('stop closes everything, and no connection is accepted afterwards', () => {
   const host = new Host(2);
   const kept = host.accept(init(3));

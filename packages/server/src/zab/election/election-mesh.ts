@@ -147,6 +147,14 @@ export class ElectionMesh implements ElectionPeerOwner {
     this.#want(peer);
   }
 
+  /**
+   * Called when an election or a role ends, because no vote may outlive it. A voter that lost its
+   * volume takes each vote for the sender's present history (ADR 11).
+   */
+  withdrawVotes(): void {
+    for (const peer of this.#peers.values()) peer.withdraw();
+  }
+
   /** Sends a message of a pre-vote if there is a connection. Otherwise it only dials. */
   sendPreVote(sid: number, message: PreVoteMessage): void {
     const peer = this.#peers.get(sid);

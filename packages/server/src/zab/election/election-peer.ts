@@ -2,7 +2,7 @@
  * Holds the state of the election connection to one other server (quorum-protocol.md 2.3). The
  * state consists of the connection, the latest vote to send, and the time of the next connection
  * attempt. Only the latest vote matters, so a new vote replaces any unsent vote. The latest vote is
- * sent again on each new connection.
+ * sent again on each new connection, until it is withdrawn.
  *
  * Invariant: at most one of `link` (the established connection) and `dialing` (a connection
  * attempt) is set.
@@ -129,6 +129,12 @@ export class ElectionPeer {
     this.#last = frame;
     this.#queued = true;
     this.flush();
+  }
+
+  /** The latest message is outdated, and is not sent any more. */
+  withdraw(): void {
+    this.#last = null;
+    this.#queued = false;
   }
 
   /** Writes a frame that is not repeated on a later connection. */
