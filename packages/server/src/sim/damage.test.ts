@@ -300,6 +300,7 @@ describe('seeds with disk damage that once failed', () => {
     [845_400_315_395, 'an observer diverges behind its master, and only refused writes follow'],
     [845_400_317_992, 'a damaged member without a history ID has uncommitted proposals'],
     [1_017_199_694_517, 'a leader repairs its log before the first transaction of its epoch'],
+    [1_079_387_878_374, 'two of five members are empty and wait for all voters'],
     [1_017_199_698_333, 'a diverged follower rejoins with a proposal that is not committed yet'],
     [1_028_779_460_819, 'a member with a snapshot but no transaction yields in an election'],
   ];

@@ -42,9 +42,11 @@ export class Damager {
   readonly #ensemble: SimEnsemble;
   readonly #prng: Prng;
   readonly #trace: Trace;
+  readonly #emptyNeedsAllVoters: boolean;
   readonly #injuries = new Map<SimServer<Peer>, Injury>();
 
-  constructor(ensemble: SimEnsemble, prng: Prng, trace: Trace) {
+  constructor(ensemble: SimEnsemble, prng: Prng, trace: Trace, emptyNeedsAllVoters: boolean) {
+    this.#emptyNeedsAllVoters = emptyNeedsAllVoters;
     this.#ensemble = ensemble;
     this.#prng = prng;
     this.#trace = trace;
@@ -65,7 +67,10 @@ export class Damager {
     const { configurations, durability } = this.#ensemble.checkers;
     const before = this.#injuries.get(server);
     if (before?.hitsEvidence === true) return;
-    if (!configurations.isLatestQuorum((sid) => !injured.includes(sid))) return;
+    // An empty member must assume that it has lost its volume (ADR 11).
+    const isIntact = (sid: number): boolean =>
+      !injured.includes(sid) && !(this.#emptyNeedsAllVoters && durability.history(sid).isEmpty);
+    if (!configurations.isLatestQuorum(isIntact)) return;
     if (this.#prng.chance(1, 2)) server.kill();
     const all = targetsOf(server);
     const targets = all.filter(({ isEvidence }) => before === undefined || !isEvidence);

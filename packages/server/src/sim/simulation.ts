@@ -111,7 +111,7 @@ class Simulation {
       this.#workload.changes = new Changes(prng.fork(), everyUs, servers.length, latest);
     }
     const fates = { clock, net, prng: prng.fork() };
-    this.#damager = new Damager(ensemble, fates.prng, this.#trace);
+    this.#damager = new Damager(ensemble, fates.prng, this.#trace, plan.emptyNeedsAllVoters);
     this.#nemesis = new Nemesis(fates, plan, servers, this.#trace, {
       loseVolume: (server) => ensemble.loseVolume(server),
       damage: (server) => this.#damager.inject(server),
