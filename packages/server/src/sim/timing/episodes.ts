@@ -192,6 +192,17 @@ function split(stage: Stage, voters: readonly number[], msMin: number): number {
   return msMin + prng.below(stage.syncLimitMs);
 }
 
+/**
+ * The members whose log ends before a snapshot that one of these voters has received. If that voter
+ * becomes the leader, it must send them a snapshot too. In a healthy ensemble, only an epoch
+ * without transactions leaves members at such different zxids.
+ */
+function behindSnapshots({ ensemble, sids }: Stage, voters: readonly number[]): number[] {
+  const { durability } = ensemble.checkers;
+  const newest = Math.max(...voters.map((sid) => durability.history(sid).snapshotZxid));
+  return sids.filter((sid) => durability.history(sid).lastZxid < newest);
+}
+
 function lostLeader(stage: Stage): void {
   const { prng, leaderSid, verifier, plan } = stage;
   const followers = othersThan(verifier.voters, leaderSid);
@@ -200,6 +211,7 @@ function lostLeader(stage: Stage): void {
   const isSplit = prng.chance(1, 3) && far.length > 1 && isQuorum(stage, far);
   const voters = isSplit ? far : followers;
   const limitMs = plan.failureDetectionMs + 1000;
+  const behind = behindSnapshots(stage, voters);
   const before = new Witness(stage);
   const ms = isSplit ? split(stage, voters, limitMs) : lose(stage, leaderSid, limitMs);
   const untilMs = stage.nowMs + ms;
@@ -218,6 +230,7 @@ function lostLeader(stage: Stage): void {
   const kept = othersThan(
     plan.hasObserverMasters || isSplit ? voters : stage.sids,
     leaderSid,
+    ...behind,
   ).filter((sid) => verifier.weightOf(sid) > 0 || !verifier.isVoter(sid));
   if (hasQuorum) before.expectConnected(CLIENTS_KEPT, kept, limitMs);
 }
