@@ -212,6 +212,22 @@ it('three damaged members wait and change no file', () => {
   assert.ok(drill.sids.every((sid) => drill.hasSaid(sid, 'zabra recover --merge')));
 });
 
+describe('with emptyNeedsAllVoters, an empty member waits for a damaged one', () => {
+  for (const emptyNeedsAllVoters of [true, false]) {
+    it(emptyNeedsAllVoters ? 'that may have the newest history' : 'but not without it', () => {
+      const drill = new DamageDrill({ emptyNeedsAllVoters });
+      drill.killAll();
+      drill.damage(3, 'newest log', 'deleted');
+      drill.ensemble.loseVolume(drill.server(2));
+      drill.start();
+      drill.run(35_000);
+      assert.equal(drill.leader() === -1, emptyNeedsAllVoters);
+      assert.equal(drill.metric(3, 'zabra_damaged'), emptyNeedsAllVoters ? 1 : 0);
+      drill.expectEverything();
+    });
+  }
+});
+
 it('voters with empty volumes step down for a damaged observer that has data', () => {
   const drill = new DamageDrill({ observerCount: 1 });
   drill.killAll();
@@ -300,9 +316,9 @@ describe('seeds with disk damage that once failed', () => {
     [845_400_315_395, 'an observer diverges behind its master, and only refused writes follow'],
     [845_400_317_992, 'a damaged member without a history ID has uncommitted proposals'],
     [1_017_199_694_517, 'a leader repairs its log before the first transaction of its epoch'],
-    [1_079_387_878_374, 'two of five members are empty and wait for all voters'],
     [1_017_199_698_333, 'a diverged follower rejoins with a proposal that is not committed yet'],
     [1_028_779_460_819, 'a member with a snapshot but no transaction yields in an election'],
+    [1_079_387_878_374, 'two of five members are empty and wait for all voters'],
   ];
   for (const [seed, what] of rows) {
     it(`${what} (seed ${seed})`, () => assert.equal(simulateDamage(seed, null).failure, null));

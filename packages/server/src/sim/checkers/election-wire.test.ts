@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { JuteWriter, ServerState, writeInit, writeNotification } from '@zabra/protocol';
+import { DamageDrill } from '../damage-drill.test-kit.ts';
 import { ELECTION_PORT } from '../world/member-config.ts';
 import { ElectionWire } from './election-wire.ts';
 import { ONE, WireBench } from './wire.test-kit.ts';
@@ -33,6 +34,19 @@ describe('ElectionWire', () => {
     votes(bench, wire, 1, 0);
     votes(bench, wire, 0, 0);
     assert.throws(() => votes(bench, wire, 1, ONE), /zxid 100000001/);
+  });
+
+  it('does not let a member with the znodes of clients yield', () => {
+    const { ledger, durability } = new DamageDrill().ensemble.checkers;
+    const bench = new WireBench(ELECTION_PORT);
+    const wire = new ElectionWire(ledger, durability, () => undefined);
+    const history = durability.history(2);
+    wire.forgetEarlier(2, history);
+    const w = new JuteWriter();
+    writeInit(w, 2, [{ host: '10.0.0.2', port: 3888 }], false);
+    wire.onSent(bench.learner, 2, w.toBytes());
+    votes(bench, wire, history.currentEpoch, history.lastZxid);
+    assert.throws(() => votes(bench, wire, 0, 0), /votes for epoch 0/);
   });
 
   it('forgets disk states from before the process started', () => {
