@@ -73,6 +73,8 @@ export class Janitor {
 
   grow(bytes: number): void {
     const message = m.create(`${m.HEAP}/again-`, bytes, CreateMode.PERSISTENT_SEQUENTIAL);
+    // Creates that were queued behind the last list may have filled the server again.
+    while (this.#try(message) === ErrorCode.SYSTEMERROR && this.list().length > 0) this.deleteAll();
     this.#insist('new data', message, [ErrorCode.SYSTEMERROR]);
   }
 
