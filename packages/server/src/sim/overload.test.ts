@@ -5,6 +5,8 @@ import { describe, it } from 'node:test';
 import { ErrorCode, Prng } from '@zabra/protocol';
 import { DamageDrill } from './damage-drill.test-kit.ts';
 import { createRequest, setRequest } from './drill.test-kit.ts';
+import { sayWord } from './operator.ts';
+import { CLIENT_PORT } from './world/member-config.ts';
 
 const MIB = 2 ** 20;
 const RELEASING = 'Releasing the current tree';
@@ -348,4 +350,32 @@ describe('a member without enough memory for two trees', () => {
     drill.settle();
     drill.expectEverything();
   });
+});
+
+describe('a new leader admits no growth while a full follower has yet to report', () => {
+  for (const resource of ['memory', 'disk'] as const) {
+    for (const change of ['transfer', 'crash'] as const) {
+      it(`${resource}, after a ${change}`, () => {
+        const drill = new RoomDrill();
+        const old = drill.leader();
+        const [full, successor] = drill.followers as [number, number];
+        if (resource === 'memory') drill.setLimit(full, 1000);
+        else for (const sid of drill.sids) drill.setFree(sid, sid === full ? 100 : 500);
+        const codes: number[] = [];
+        const client = drill.client([successor], ({ code }) => codes.push(code));
+        drill.run(500);
+        if (change === 'crash') drill.server(old).kill();
+        else sayWord(drill.net, drill.server(successor).host, CLIENT_PORT, 'rqld');
+        for (let count = 0; count < 3000; count++) {
+          client.submit(createRequest(`/burst${count}`, 'x'));
+          drill.run(1);
+        }
+        assert.equal(drill.leader(), successor);
+        assert.deepEqual(new Set(codes), new Set([ErrorCode.SYSTEMERROR]));
+        drill.setLimit(full, 1024 * MIB);
+        drill.setFree(full, 500);
+        assert.ok(drill.takesGrowth(successor));
+      });
+    }
+  }
 });

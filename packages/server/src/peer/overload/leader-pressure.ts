@@ -1,6 +1,7 @@
 /**
  * Decides, on the leader, which classes of writes the ensemble refuses (ADR 49). Members that do
- * not report their room, such as Apache servers, are assumed to have enough.
+ * not report their room, such as Apache servers, are assumed to have enough. The others report only
+ * once they serve, so a term begins with the previous leader's refusals of growth and updates.
  *
  * - Memory: data cannot be evicted, so any voter that is out of memory stops its growth.
  * - Disk: the leader and a quorum must have room. One full disk is enough if the others are
@@ -8,7 +9,7 @@
  */
 
 import { Demand, OUT_OF_MEMORY } from '../../ops/demand.ts';
-import { GRACE_MS, REPEAT_MS } from '../../ops/base/tuning.ts';
+import { GRACE_MS, PATIENCE_MS, REPEAT_MS } from '../../ops/base/tuning.ts';
 import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';
 import type { Slack } from '../../zab/own-packets.ts';
 import { hasQuorumOfAll, isVoterOfAny, type QuorumVerifier } from '../../zab/quorum-verifier.ts';
@@ -31,6 +32,7 @@ export class LeaderPressure {
   /** When to transfer leadership; null unless a follower could accept what this server refuses. */
   #transferAtMs: number | null = null;
   #objection: string | null = null;
+  #inherited: readonly [refusals: number, untilMs: number] | null = null;
 
   constructor(own: Overload, electorate: Electorate) {
     this.#own = own;
@@ -57,7 +59,8 @@ export class LeaderPressure {
 
   #decide(followers: readonly LearnerHandler[]): void {
     const { writes, ownRefusals, slackBytes, disk, ledger } = this.#own;
-    let refusals = ownRefusals;
+    const [before, untilMs] = (this.#inherited ??= [writes.refusals, ledger.nowMs + PATIENCE_MS]);
+    let refusals = ownRefusals | (ledger.nowMs < untilMs ? before & (Demand.GROWING | UPDATES) : 0);
     // Without a quorum nothing commits anyway, and a lack of space would be the wrong reason.
     for (const demand of this.#isQuorum(followers) ? Object.values(Demand) : []) {
       const able = followers.filter(({ headroom }) => (headroom.refusals & demand) === 0);

@@ -107,6 +107,15 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     ...SEEDS,
   },
   {
+    rule: "A new leader begins with the previous leader's refusals",
+    file: 'peer/overload/leader-pressure.js',
+    find: 'ledger.nowMs < untilMs',
+    replace: 'false',
+    property: /^A server never runs out of disk/,
+    firstSeed: 354_864_130_895,
+    ...SEEDS,
+  },
+  {
     rule: 'A snapshot that lacked space starts as soon as it fits',
     file: 'peer/snapshot-keeper.js',
     find: 'isEarly && this.#failedCount > 0',
