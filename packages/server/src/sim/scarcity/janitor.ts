@@ -17,6 +17,11 @@ const RETRY_MS = 300;
 const DELETES_PER_MULTI = 8;
 const BULK_RETRIES_MAX = 10;
 
+interface Hooks {
+  readonly onReply?: OnReply;
+  readonly onRetry?: () => void;
+}
+
 export class Janitor {
   readonly #stage: Stage;
   readonly #sid: number;
@@ -47,7 +52,7 @@ export class Janitor {
     let names: readonly string[] = [];
     const onReply: OnReply = (_code, body) => (names = readStringVector(body) ?? []);
     const message = m.read(OpCode.getChildren, m.HEAP);
-    this.#insist('a list', message, [ErrorCode.OPERATIONTIMEOUT], onReply);
+    this.#insist('a list', message, [ErrorCode.OPERATIONTIMEOUT], { onReply });
     return names.map((name) => `${m.HEAP}/${name}`);
   }
 
@@ -71,11 +76,11 @@ export class Janitor {
     }
   }
 
+  /** Creates that were queued during the flood may fill the server again at any time. */
   grow(bytes: number): void {
     const message = m.create(`${m.HEAP}/again-`, bytes, CreateMode.PERSISTENT_SEQUENTIAL);
-    // Creates that were queued behind the last list may have filled the server again.
-    while (this.#try(message) === ErrorCode.SYSTEMERROR && this.list().length > 0) this.deleteAll();
-    this.#insist('new data', message, [ErrorCode.SYSTEMERROR]);
+    const onRetry = () => this.deleteAll();
+    this.#insist('new data', message, [ErrorCode.SYSTEMERROR], { onRetry });
   }
 
   /**
@@ -92,15 +97,17 @@ export class Janitor {
     }
   }
 
-  #insist(what: string, message: Message, temporary: readonly number[], onReply?: OnReply): void {
+  #insist(what: string, message: Message, temporary: readonly number[], hooks: Hooks = {}): void {
     const stage = this.#stage;
     const untilMs = stage.nowMs + PATIENCE_MS;
-    for (let code: number = ErrorCode.CONNECTIONLOSS; code !== ErrorCode.OK; ) {
-      code = this.#try(message, onReply);
+    for (;;) {
+      const code = this.#try(message, hooks.onReply);
+      if (code === ErrorCode.OK) return;
       const mayRetry = code === ErrorCode.CONNECTIONLOSS || temporary.includes(code);
-      const isFine = code === ErrorCode.OK || (mayRetry && stage.nowMs < untilMs);
+      const isFine = mayRetry && stage.nowMs < untilMs;
       expectThat(isFine, RECOVERS, () => `${what} on server ${this.#sid}: ${errorName(code)}`);
-      if (code !== ErrorCode.OK) stage.run(RETRY_MS);
+      hooks.onRetry?.();
+      stage.run(RETRY_MS);
     }
   }
 
