@@ -90,8 +90,9 @@ async function slowServer(
 
 test('a server that is slow to accept is reached at any of the addresses', async (t) => {
   resolveAll(t, ADDRESSES);
-  const { port, open } = await slowServer(t, '127.0.0.2', 0);
-  await slowServer(t, '127.0.0.1', port);
+  // The port is chosen on 127.0.0.1, where the connections of other processes also take theirs.
+  const { port } = await slowServer(t, '127.0.0.1', 0);
+  const { open } = await slowServer(t, '127.0.0.2', port);
   await slowServer(t, '127.0.0.3', port);
   const reached = dialed(port);
   setTimeout(open, 700);
