@@ -9,7 +9,12 @@ PARTS_FAILED=0
 PARTS_SUMMARY=''
 # The last failures of each part, repeated at the end because CI services truncate long logs.
 PARTS_FAILURES=''
-PARTS_FAILURE_LINE='^(not ok |Seed .* fails|\*\* )'
+
+# failures_in FILE prints the line that reports each failure, and the start of a test's reason.
+failures_in() {
+  awk '/^(Seed .* fails|\*\* )/ { left = 1 } /^not ok / { left = 7 }
+    /^$|^[0-9]+ passed, / { left = 0 } left-- > 0 { print substr($0, 1, 300) }' "$1"
+}
 
 # part NAME COMMAND [ARGUMENT...]
 part() {
@@ -25,7 +30,7 @@ part() {
   read -r seconds user system < <(tail -n 1 "$output.times")
   if [ -e "$output.status" ]; then status=$(cat "$output.status"); fi
   counts=$(grep -E '^[0-9]+ passed, [0-9]+ failed$' "$output" | tail -n 1 || true)
-  PARTS_FAILURES+=$(grep -E "$PARTS_FAILURE_LINE" "$output" | tail -n 5 | cut -c 1-200 || true)
+  PARTS_FAILURES+=$(failures_in "$output" | tail -n 21)
   if [ -n "${PARTS_FAILURES##*$'\n'}" ]; then PARTS_FAILURES+=$'\n'; fi
   rm -f "$output" "$output.status" "$output.times"
   if [ -n "$counts" ]; then

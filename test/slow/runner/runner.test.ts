@@ -79,3 +79,15 @@ test('--one-in sets the size of a sample, and must be a count', (t) => {
   };
   assert.deepEqual([sample(0, '2'), sample(1000, '2'), sample(0, '0')], ['0 a,b,d', '0 a,c', '1 ']);
 });
+
+test('the summary of a run repeats why a test failed', () => {
+  const script = `. scripts/parts.sh
+    part one printf 'before\\nnot ok first\\nits reason\\n\\nafter\\n0 passed, 1 failed\\n'
+    part two true
+    parts_end`;
+  const { status, stdout } = spawnSync('bash', ['-euc', script], { cwd: ROOT, encoding: 'utf8' });
+  assert.deepEqual(
+    [status, stdout.split('\n\n').at(-1)],
+    [1, 'not ok first\nits reason\n1 passed, 1 failed\n'],
+  );
+});
