@@ -32,6 +32,7 @@ export class LeaderPressure {
   /** When to transfer leadership; null unless a follower could accept what this server refuses. */
   #transferAtMs: number | null = null;
   #objection: string | null = null;
+  /** The previous leader's refusals, which stand until the followers can have reported. */
   #inherited: readonly [refusals: number, untilMs: number] | null = null;
 
   constructor(own: Overload, electorate: Electorate) {
