@@ -36,7 +36,7 @@ async function deleteSet(tutorial: Tutorial): Promise<void> {
   const from = pods.changes.length;
   const containers = NAMES.map((name) => new Container(pods.get(name)));
   const watch = fixture.shell.start(tutorial.page.command(WATCH));
-  await pods.until('the watch of T12', 30, () => watch.stdout !== '');
+  await tutorial.untilShown(watch);
   let endings: Promise<number>[] = [];
   await fixture.transcript.step('T11', 'delete the set', async (step) => {
     const beganMs = performance.now();

@@ -59,12 +59,13 @@ async function endProcess(tutorial: Tutorial): Promise<void> {
     const fewest = () => Math.min(...pods.changes.slice(from).map(({ readyCount }) => readyCount));
     const command = 'kubectl get pod -w -l app=zk';
     const watch = step.watch(tutorial.page.command(command));
-    await pods.until('the first line of a watch', 30, () => watch.stdout !== '');
+    await tutorial.untilShown(watch);
     await tutorial.command(step, 'kubectl exec zk-0 -- pkill java');
     await pods.until('zk-0 to be ready again', 120, () => {
       const { ready, restartCount } = containerOf(pods.get('zk-0')) ?? {};
       return ready === true && restartCount === 1;
     });
+    await tutorial.untilShown(watch);
     await watch.stop();
     step.show(command, watch.output);
     step.matches('it is shown as Error', watch.stdout, /^zk-0 +0\/1 +Error +0 /m);

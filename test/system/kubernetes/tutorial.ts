@@ -8,7 +8,7 @@ import type { Ran } from './commands.ts';
 import { FirstAnswers } from './first-answers.ts';
 import type { Load } from './load.ts';
 import { Page } from './page.ts';
-import { isReady, Pods, statesOf } from './pods.ts';
+import { containerOf, isReady, Pods, shownState, statesOf } from './pods.ts';
 import type { CommandOptions, Step } from './transcript.ts';
 
 export const NAMES = ['zk-0', 'zk-1', 'zk-2'] as const;
@@ -53,11 +53,21 @@ export class Tutorial {
   ): Promise<string> {
     const watch = step.watch(this.page.command(command));
     await this.pods.until(what, secondsMax, condition);
-    // This watch is separate from `pods`, and may see a change slightly earlier or later.
-    await this.pods.until('the first line of a watch', secondsMax, () => watch.stdout !== '');
+    await this.untilShown(watch);
     await watch.stop();
     step.show(command, watch.output);
     return watch.stdout;
+  }
+
+  /** Waits for a row with the state of each pod. The watch is separate from `pods` and may lag. */
+  async untilShown(watch: { readonly stdout: string }): Promise<void> {
+    await this.pods.until('the watch to show the pods', 30, () => {
+      const text = watch.stdout.replaceAll(/ +/g, ' ');
+      return [...this.pods.now].every(([name, pod]) => {
+        const row = `${name} ${shownState(pod)} ${containerOf(pod)?.restartCount ?? 0} `;
+        return text.includes(row);
+      });
+    });
   }
 
   /** Checks that three new pods start in order, using the changes from index `from` on. */
