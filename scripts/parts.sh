@@ -30,7 +30,7 @@ part() {
   read -r seconds user system < <(tail -n 1 "$output.times")
   if [ -e "$output.status" ]; then status=$(cat "$output.status"); fi
   counts=$(grep -E '^[0-9]+ passed, [0-9]+ failed$' "$output" | tail -n 1 || true)
-  PARTS_FAILURES+=$(failures_in "$output" | tail -n 21)
+  PARTS_FAILURES+=$(failures_in "$output" | tail -n 35)
   if [ -n "${PARTS_FAILURES##*$'\n'}" ]; then PARTS_FAILURES+=$'\n'; fi
   rm -f "$output" "$output.status" "$output.times"
   if [ -n "$counts" ]; then
