@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { connect, Perms } from '@zabra/client';
-import { freePorts } from '#server/io/net/listening.js';
+import { freePort } from '#server/host/free-ports.test-kit.js';
 import { Authority, CN, writePem } from '#server/io/tls/certificates.test-kit.js';
 import { TestEnsemble } from '../process/ensemble.ts';
 import { ConsoleProcess } from './console-process.ts';
@@ -27,7 +27,7 @@ for (const superUser of ['CN=console', 'CN=other']) {
       `Server { ${MODULE} required user_bob="pw" user_eve="pw"; };
       Client { ${MODULE} required username="bob" password="pw"; };`,
     );
-    const [port] = await freePorts(1);
+    const port = await freePort();
     const extra = [
       `secureClientPort=${port}`,
       'secureClientPortAddress=127.0.0.1',

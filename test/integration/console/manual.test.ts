@@ -9,7 +9,7 @@ import net from 'node:net';
 import { it } from 'node:test';
 import { findTakenPort, makePlan } from '#server/cli/ensemble/plan.js';
 import { makeDirectory, runZabra } from '#server/host/program.test-kit.js';
-import { freePorts } from '#server/io/net/listening.js';
+import { freePort } from '#server/host/free-ports.test-kit.js';
 import { Authority, CN, writePem } from '#server/io/tls/certificates.test-kit.js';
 import { ManualPage } from '../../system/manual/manual-page.ts';
 import { TestEnsemble } from '../process/ensemble.ts';
@@ -26,7 +26,7 @@ it('serves the page at the address that each documented command prints', async (
     const lines = text.replaceAll('\\\n', ' ').split('\n');
     assert.equal(lines.length, 4);
     for (const line of lines) {
-      const [port] = await freePorts(1);
+      const port = await freePort();
       const args = line
         .replace(/zk1:\S+/, connectString)
         .replace('/backups/zk', `${directory}/s1/zoo.cfg`)

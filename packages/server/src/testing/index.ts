@@ -12,7 +12,7 @@ import { connect, type ZooKeeperClient } from '@zabra/client';
 import { propertyLine } from '../config/properties-file.ts';
 import { systemClock } from '../io/clock.ts';
 import type { LogSink } from '../io/logging/log-lines.ts';
-import { freePorts } from '../io/net/listening.ts';
+import { type Reservation, reservePorts } from './reserved-ports.ts';
 import { TestMember } from './test-member.ts';
 
 export interface TestServerOptions {
@@ -66,9 +66,9 @@ const PORTS_EACH = 3;
  */
 export async function startServers(options: TestServerOptions = {}): Promise<TestServers> {
   const { count = 1, config = [], snapshot, log } = options;
+  const reservation = await reservePorts(count * PORTS_EACH);
   const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'zabra-testing-'));
-  const ports = await freePorts(count * PORTS_EACH);
-  const port = (member: number, which: number): number => ports[member * PORTS_EACH + which] ?? 0;
+  const port = (member: number, which: number): number => portOf(reservation, member, which);
   const lines = Array.from({ length: count }, (_, member) => {
     const place = `127.0.0.1:${port(member, 1)}:${port(member, 2)}`;
     return `server.${member + 1}=${place};127.0.0.1:${port(member, 0)}`;
@@ -95,12 +95,7 @@ export async function startServers(options: TestServerOptions = {}): Promise<Tes
     fs.writeFileSync(file, `${text.join('\n')}\n`);
     return file;
   });
-  const servers = new Servers(
-    directory,
-    files,
-    lines.map((_, member) => port(member, 0)),
-    log,
-  );
+  const servers = new Servers(directory, files, reservation, log);
   try {
     await servers.ready();
     return servers;
@@ -114,7 +109,7 @@ class Servers implements TestServers {
   readonly connectString: string;
   readonly #directory: string;
   readonly #files: readonly string[];
-  readonly #ports: readonly number[];
+  readonly #reservation: Reservation;
   readonly #log: LogSink;
   readonly #members = new Map<number, TestMember>();
   #movedMs = 0;
@@ -122,12 +117,13 @@ class Servers implements TestServers {
   constructor(
     directory: string,
     files: readonly string[],
-    ports: readonly number[],
+    reservation: Reservation,
     log: TestServerOptions['log'],
   ) {
     this.#directory = directory;
     this.#files = files;
-    this.#ports = ports;
+    this.#reservation = reservation;
+    const ports = files.map((_, member) => portOf(reservation, member, 0));
     this.connectString = ports.map((port) => `127.0.0.1:${port}`).join(',');
     this.#log = (events) => {
       for (const { level, source, message } of events) log?.(`${level} ${source} ${message}`);
@@ -140,7 +136,7 @@ class Servers implements TestServers {
   }
 
   async ready(): Promise<void> {
-    await until(() => [...this.#members.values()].every((member) => member.isServing));
+    await until(() => areServing([...this.#members.values()]));
   }
 
   async kill(member: number): Promise<void> {
@@ -184,6 +180,7 @@ class Servers implements TestServers {
     const members = [...this.#members.values()];
     this.#members.clear();
     await Promise.all(members.map((member) => member.kill()));
+    this.#reservation.release();
     fs.rmSync(this.#directory, { recursive: true, force: true });
   }
 
@@ -197,8 +194,10 @@ class Servers implements TestServers {
     if (started === undefined) return true;
     const linked = [...this.#members.values()].filter(({ isCut }) => !isCut);
     const canServe = !started.isCut && linked.length > this.#files.length / 2;
-    if (canServe) return linked.every(({ isServing }) => isServing);
-    return await isListening(this.#ports[member] ?? 0);
+    if (canServe) return areServing(linked);
+    const isOpen = await isListening(portOf(this.#reservation, member, 0));
+    started.throwIfExited();
+    return isOpen;
   }
 
   #begin(member: number): void {
@@ -210,6 +209,16 @@ class Servers implements TestServers {
     if (file === undefined) throw new Error(`Cannot start member ${member}: no such member`);
     this.#members.set(member, new TestMember(file, { clock, log: this.#log }));
   }
+}
+
+/** `which` is 0 for the client port, 1 for the quorum port and 2 for the election port. */
+function portOf({ first }: Reservation, member: number, which: number): number {
+  return first + member * PORTS_EACH + which;
+}
+
+function areServing(members: readonly TestMember[]): boolean {
+  for (const member of members) member.throwIfExited();
+  return members.every(({ isServing }) => isServing);
 }
 
 async function until(isMet: () => boolean | Promise<boolean>): Promise<void> {

@@ -14,6 +14,7 @@ import type { LogSink } from '../io/logging/log-lines.ts';
 import { Loop } from '../io/loop.ts';
 import type { Preface } from '../io/net/net.ts';
 import { SocketGate } from '../io/net/socket-gate.ts';
+import type { Exit } from '../peer/api/ready.ts';
 import { Peer } from '../peer/peer.ts';
 
 const SEED_MAX = 2 ** 47;
@@ -30,6 +31,7 @@ export class TestMember {
   readonly #disk: FileDisk;
   readonly #links = new Set<Socket>();
   #isCut = false;
+  #exit: Exit | null = null;
 
   /** Starts the server from a zoo.cfg file. */
   constructor(configFile: string, { clock, log }: MemberWorld) {
@@ -53,7 +55,9 @@ export class TestMember {
       clock,
       network: { ...edge, gate: new SocketGate(-1, log), prefaces },
       onEvents: log,
-      onExit: () => {},
+      onExit: (exit) => {
+        this.#exit = exit;
+      },
     });
     this.#loop.start();
   }
@@ -69,6 +73,13 @@ export class TestMember {
   get isLeading(): boolean {
     const { role, serving } = this.#peer.status();
     return serving && (role === 'leader' || role === 'standalone');
+  }
+
+  /** Throws if the server has stopped by itself. The error's `cause` has the code and reason. */
+  throwIfExited(): void {
+    if (this.#exit === null) return;
+    const { code, reason } = this.#exit;
+    throw new Error(`A test server exited with code ${code}: ${reason}`, { cause: this.#exit });
   }
 
   /** Makes the server check its clock, even if it is idle. */

@@ -1,9 +1,13 @@
 /** Tests the startup time and the API of the test servers. */
 
 import assert from 'node:assert/strict';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import net from 'node:net';
 import { it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { connect } from '@zabra/client';
+import type { Exit } from '../peer/api/ready.ts';
 import { startServers } from './index.ts';
 
 it('a single server serves until it is stopped', async () => {
@@ -74,6 +78,31 @@ it('R16: start neither waits for a partitioned member nor counts it for the quor
   servers.mend(0);
   await servers.ready();
 });
+
+it('the ports of a killed member stay reserved until the servers stop', async () => {
+  await using servers = await startServers();
+  const port = Number(servers.connectString.split(':')[1]);
+  assert.ok(port < 32_768, `the system may assign ${port} to another process`);
+  await servers.kill(0);
+  await using rival = createSocket('udp4');
+  const claim = () => once(rival.bind(port, '127.0.0.1'), 'listening');
+  await assert.rejects(claim(), { code: 'EADDRINUSE' });
+  await servers.stop();
+  await claim();
+});
+
+for (const count of [1, 3]) {
+  it(`with count ${count}, waiting for a member that has exited fails with the cause`, async () => {
+    await using servers = await startServers({ count });
+    const port = Number(servers.connectString.split(/[:,]/)[1]);
+    await servers.kill(0);
+    await using squatter = net.createServer((socket) => socket.destroy());
+    await once(squatter.listen(port, '127.0.0.1'), 'listening');
+    const hasCause = ({ cause }: Error) => /EADDRINUSE/.test((cause as Exit).reason);
+    await assert.rejects(servers.start(0), hasCause);
+    await assert.rejects(servers.ready(), hasCause);
+  });
+}
 
 it('sessions expire on request, or when time is advanced', async () => {
   await using servers = await startServers();
