@@ -8,7 +8,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync
 import { dirname, join } from 'node:path';
 import { connect } from '@zabra/client';
 import { orElse } from '#server/config/attempt.js';
-import { freePorts } from '#server/host/free-ports.test-kit.js';
+import { type Reservation, reservePorts } from '#server/testing/reserved-ports.js';
 import { Authority, CN } from '#server/io/tls/certificates.test-kit.js';
 import { rootOf, ServerProcess } from '../../process/server-process.ts';
 import { waitFor } from '../../process/wait-for.ts';
@@ -23,6 +23,8 @@ const PROVIDERS = 'org.apache.zookeeper.server.auth';
 const PORT_NAMES = ['client', 'quorum', 'election', 'health', 'secure'] as const;
 const SPARE_PORTS = 12;
 
+const portCount = (memberCount: number): number => SPARE_PORTS + memberCount * PORT_NAMES.length;
+
 export class Site {
   readonly version: Version;
   readonly root: string;
@@ -31,13 +33,16 @@ export class Site {
   readonly members: readonly ServerProcess[];
   /** Every port that belongs to this site. */
   readonly ports: Set<number>;
+  readonly #reservation: Reservation;
   readonly #memberPorts: readonly number[];
   readonly #spare: number[];
   #other: Standalone | null = null;
   #isSeeded = false;
   #detached: number | null = null;
 
-  private constructor(version: Version, home: string, count: number, ports: readonly number[]) {
+  private constructor(version: Version, home: string, count: number, reservation: Reservation) {
+    const ports = Array.from({ length: portCount(count) }, (_, at) => reservation.first + at);
+    this.#reservation = reservation;
     this.version = version;
     this.root = rootOf(version);
     this.home = home;
@@ -51,8 +56,7 @@ export class Site {
   }
 
   static async create(version: Version, home: string, memberCount: number): Promise<Site> {
-    const ports = await freePorts(SPARE_PORTS + memberCount * PORT_NAMES.length);
-    return new Site(version, home, memberCount, ports);
+    return new Site(version, home, memberCount, await reservePorts(portCount(memberCount)));
   }
 
   /** On a site with one member, that member stands for all. */
@@ -103,6 +107,7 @@ export class Site {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#end(this.members, 'SIGKILL');
     await this.#other?.[Symbol.asyncDispose]();
+    this.#reservation.release();
   }
 
   async #end(members: readonly ServerProcess[], signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
