@@ -54,10 +54,10 @@ for (const { release, page, examples } of oneIn(PERIOD, PAGES)) {
       examples.flatMap((one, at) => (failures[at] ? report(one, failures[at]) : [])).join('\n');
     const follow = async (version: Version) => reports(await runPage(version, examples));
     // The release does not change, so CI asks it only to explain a failure.
-    const [today, asked] = await Promise.all([
-      follow('zabra'),
-      IS_SAMPLED ? null : follow(release),
-    ]);
+    const runs = [follow('zabra'), IS_SAMPLED ? null : follow(release)] as const;
+    // If one run throws, the other must still stop its processes before the test ends.
+    await Promise.allSettled(runs);
+    const [today, asked] = await Promise.all(runs);
     const then = asked ?? (today === '' ? '' : await follow(release));
     assert.ok(then === '', `These fail with ${release} too; fix their setup:\n${then}`);
     assert.ok(today === '', `These worked with ${release}:\n${today}`);
