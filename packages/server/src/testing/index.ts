@@ -4,7 +4,6 @@
  */
 
 import fs from 'node:fs';
-import net from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
@@ -65,15 +64,30 @@ const PORTS_EACH = 3;
  * connect(servers.connectString); await servers.kill(servers.leader);
  */
 export async function startServers(options: TestServerOptions = {}): Promise<TestServers> {
-  const { count = 1, config = [], snapshot, log } = options;
-  const reservation = await reservePorts(count * PORTS_EACH);
-  const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'zabra-testing-'));
+  const { count = 1, log } = options;
+  const servers = new Servers(count, await reservePorts(count * PORTS_EACH), log);
+  try {
+    servers.create(options);
+    await servers.ready();
+    return servers;
+  } catch (error) {
+    await servers.stop();
+    throw error;
+  }
+}
+
+/** Writes each member's files, and returns the paths of their zoo.cfg. */
+function writeMembers(
+  directory: string,
+  reservation: Reservation,
+  { count = 1, config = [], snapshot }: TestServerOptions,
+): string[] {
   const port = (member: number, which: number): number => portOf(reservation, member, which);
   const lines = Array.from({ length: count }, (_, member) => {
     const place = `127.0.0.1:${port(member, 1)}:${port(member, 2)}`;
     return `server.${member + 1}=${place};127.0.0.1:${port(member, 0)}`;
   });
-  const files = lines.map((_, member) => {
+  return lines.map((_, member) => {
     const home = path.join(directory, String(member + 1));
     fs.mkdirSync(path.join(home, 'version-2'), { recursive: true });
     fs.writeFileSync(path.join(home, 'myid'), `${member + 1}\n`);
@@ -95,40 +109,31 @@ export async function startServers(options: TestServerOptions = {}): Promise<Tes
     fs.writeFileSync(file, `${text.join('\n')}\n`);
     return file;
   });
-  const servers = new Servers(directory, files, reservation, log);
-  try {
-    await servers.ready();
-    return servers;
-  } catch (error) {
-    await servers.stop();
-    throw error;
-  }
 }
 
 class Servers implements TestServers {
   readonly connectString: string;
-  readonly #directory: string;
-  readonly #files: readonly string[];
   readonly #reservation: Reservation;
   readonly #log: LogSink;
   readonly #members = new Map<number, TestMember>();
+  #directory: string | null = null;
+  #files: readonly string[] = [];
   #movedMs = 0;
 
-  constructor(
-    directory: string,
-    files: readonly string[],
-    reservation: Reservation,
-    log: TestServerOptions['log'],
-  ) {
-    this.#directory = directory;
-    this.#files = files;
+  constructor(count: number, reservation: Reservation, log: TestServerOptions['log']) {
     this.#reservation = reservation;
-    const ports = files.map((_, member) => portOf(reservation, member, 0));
+    const ports = Array.from({ length: count }, (_, member) => portOf(reservation, member, 0));
     this.connectString = ports.map((port) => `127.0.0.1:${port}`).join(',');
     this.#log = (events) => {
       for (const { level, source, message } of events) log?.(`${level} ${source} ${message}`);
     };
-    for (const member of files.keys()) this.#begin(member);
+  }
+
+  /** Creates and starts the members. If this throws, `stop` releases what was created. */
+  create(options: TestServerOptions): void {
+    this.#directory = fs.mkdtempSync(path.join(os.tmpdir(), 'zabra-testing-'));
+    this.#files = writeMembers(this.#directory, this.#reservation, options);
+    for (const member of this.#files.keys()) this.#begin(member);
   }
 
   get leader(): number {
@@ -181,7 +186,7 @@ class Servers implements TestServers {
     this.#members.clear();
     await Promise.all(members.map((member) => member.kill()));
     this.#reservation.release();
-    fs.rmSync(this.#directory, { recursive: true, force: true });
+    if (this.#directory !== null) fs.rmSync(this.#directory, { recursive: true, force: true });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -189,15 +194,14 @@ class Servers implements TestServers {
   }
 
   /** Evaluated at each poll, because a test may kill or cut members while it waits. */
-  async #hasStarted(member: number): Promise<boolean> {
+  #hasStarted(member: number): boolean {
     const started = this.#members.get(member);
     if (started === undefined) return true;
     const linked = [...this.#members.values()].filter(({ isCut }) => !isCut);
     const canServe = !started.isCut && linked.length > this.#files.length / 2;
     if (canServe) return areServing(linked);
-    const isOpen = await isListening(portOf(this.#reservation, member, 0));
     started.throwIfExited();
-    return isOpen;
+    return started.isListening;
   }
 
   #begin(member: number): void {
@@ -221,22 +225,12 @@ function areServing(members: readonly TestMember[]): boolean {
   return members.every(({ isServing }) => isServing);
 }
 
-async function until(isMet: () => boolean | Promise<boolean>): Promise<void> {
+async function until(isMet: () => boolean): Promise<void> {
   const endMs = performance.now() + READY_MS_MAX;
-  while (!(await isMet())) {
+  while (!isMet()) {
     if (performance.now() > endMs) {
       throw new Error(`The servers were not ready within ${READY_MS_MAX} ms`);
     }
     await pause(1);
   }
-}
-
-function isListening(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = net.connect(port, '127.0.0.1', () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.on('error', () => resolve(false));
-  });
 }

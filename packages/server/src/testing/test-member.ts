@@ -14,7 +14,7 @@ import type { LogSink } from '../io/logging/log-lines.ts';
 import { Loop } from '../io/loop.ts';
 import type { Preface } from '../io/net/net.ts';
 import { SocketGate } from '../io/net/socket-gate.ts';
-import type { Exit } from '../peer/api/ready.ts';
+import type { Exit, ListenKind } from '../peer/api/ready.ts';
 import { Peer } from '../peer/peer.ts';
 
 const SEED_MAX = 2 ** 47;
@@ -25,8 +25,17 @@ export interface MemberWorld {
   readonly log: LogSink;
 }
 
+class ObservedPeer extends Peer {
+  hasClientPort = false;
+
+  override onListening(kind: ListenKind, host: string, port: number): void {
+    super.onListening(kind, host, port);
+    if (kind === 'client') this.hasClientPort = true;
+  }
+}
+
 export class TestMember {
-  readonly #peer: Peer;
+  readonly #peer: ObservedPeer;
   readonly #loop: Loop;
   readonly #disk: FileDisk;
   readonly #links = new Set<Socket>();
@@ -44,7 +53,7 @@ export class TestMember {
     });
     const seed = randomInt(SEED_MAX);
     const parts = { config, disk: this.#disk.reader, hashes: nodeHashes, seed };
-    this.#peer = new Peer(parts, clock.nowMs(), clock.wallMs());
+    this.#peer = new ObservedPeer(parts, clock.nowMs(), clock.wallMs());
     const preface = this.#preface;
     const prefaces = { election: preface, quorum: preface, observerMaster: preface };
     this.#loop = new Loop({
@@ -64,6 +73,11 @@ export class TestMember {
 
   get isServing(): boolean {
     return this.#peer.status().serving;
+  }
+
+  /** Whether this server, and not another process, has opened the client port. */
+  get isListening(): boolean {
+    return this.#peer.hasClientPort;
   }
 
   get isCut(): boolean {

@@ -1,8 +1,9 @@
 /** Tests the startup time and the API of the test servers. */
 
 import assert from 'node:assert/strict';
-import { createSocket } from 'node:dgram';
+import { createSocket, Socket } from 'node:dgram';
 import { once } from 'node:events';
+import fs from 'node:fs';
 import net from 'node:net';
 import { it } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -91,16 +92,40 @@ it('the ports of a killed member stay reserved until the servers stop', async ()
   await claim();
 });
 
-for (const count of [1, 3]) {
-  it(`with count ${count}, waiting for a member that has exited fails with the cause`, async () => {
+for (const [name, count, killed] of [
+  ['a standalone server', 1, [0]],
+  ['a member with a quorum', 3, [0]],
+  ['a member without a quorum', 3, [0, 1, 2]],
+] as const) {
+  it(`waiting for ${name} fails with the cause if its port is taken`, async () => {
     await using servers = await startServers({ count });
     const port = Number(servers.connectString.split(/[:,]/)[1]);
-    await servers.kill(0);
+    for (const member of killed) await servers.kill(member);
     await using squatter = net.createServer((socket) => socket.destroy());
     await once(squatter.listen(port, '127.0.0.1'), 'listening');
     const hasCause = ({ cause }: Error) => /EADDRINUSE/.test((cause as Exit).reason);
     await assert.rejects(servers.start(0), hasCause);
     await assert.rejects(servers.ready(), hasCause);
+  });
+}
+
+for (const [name, options, expected] of [
+  ['a missing snapshot', { snapshot: 'missing/snapshot.1' }, { code: 'ENOENT' }],
+  ['an invalid setting', { config: ['tickTime=soon'] }, /tickTime/],
+] as const) {
+  it(`a start that fails for ${name} leaves no files and no reserved ports`, async (t) => {
+    const directories = t.mock.method(fs, 'mkdtempSync').mock;
+    const claims = t.mock.method(Socket.prototype, 'bind').mock;
+    await assert.rejects(startServers({ count: 3, ...options }), expected);
+    assert.deepEqual(
+      directories.calls.map(({ result }) => fs.existsSync(result as string)),
+      [false],
+    );
+    assert.ok(claims.callCount() > 0);
+    for (const call of claims.calls) {
+      const socket = call.this as Socket;
+      assert.throws(() => socket.address(), { code: 'ERR_SOCKET_DGRAM_NOT_RUNNING' });
+    }
   });
 }
 
