@@ -22,10 +22,11 @@ const INTENT: Omit<intents.Intent, 'kind'> = {
   snapshotNames: ['snapshot.0'],
   keptZxid: 0x2_0000_0009,
   repairNumber: 3,
+  historyId: 77,
 };
 
 for (const release of RELEASES) {
-  test(`an intent of ${release} is read with every field that it had`, async (t) => {
+  test(`intents pass to and from ${release} with every field that it had`, async (t) => {
     const old = await moduleOf<typeof intents>(release, 'server/dist/log/intent.js');
     const directory = mkdtempSync(join(tmpdir(), 'zabra-intent-'));
     t.after(() => rmSync(directory, { recursive: true }));
@@ -38,6 +39,13 @@ for (const release of RELEASES) {
       ];
       assert.equal(then?.kind, kind);
       assert.deepEqual(now, { ...now, ...then });
+      assert.equal(now?.historyId, then?.historyId ?? intents.SAME_HISTORY);
+      // The first release cannot keep old files, and refuses an intent that asks for it.
+      const ours = { ...INTENT, kind, keptZxid: -1 };
+      writeFileSync(join(directory, 'zabra.intent'), intents.encodeIntent(ours));
+      const back = withReader(paths, old.readIntent);
+      assert.equal(back?.kind, kind);
+      assert.deepEqual(ours, { ...ours, ...back });
     }
   });
 }

@@ -22,6 +22,7 @@
  *                       ZXID_NONE if they are to be removed (since version 2)
  *   int  repairNumber   above 0 if the snapshot replaces damaged files, which are then kept as
  *                       `zabra.damaged.<repairNumber>.<name>` (since version 3)
+ *   long historyId      the history ID after the operation; -1 if it stays (since version 4)
  */
 
 import { type JuteReader, type JuteWriter, ZXID_NONE } from '@zabra/protocol';
@@ -38,12 +39,15 @@ import {
 import { LOG_HEADER_BYTES } from './log-format.ts';
 import { DAMAGED, type RecordKind, readRecord, whyUnread, writeRecord } from './side-record.ts';
 
-const RECORD: RecordKind = { magic: 0x5a42494e, version: 3, oldestReader: 1 };
+const RECORD: RecordKind = { magic: 0x5a42494e, version: 4, oldestReader: 1 };
 /** A version 1 reader would remove the files that must be kept. */
 const KEEPING_RECORD: RecordKind = { ...RECORD, oldestReader: 2 };
 const FILE_BYTES_MAX = 1 << 20;
 const KIND_TRUNCATE = 1;
 const KIND_INSTALL = 2;
+
+/** The `historyId` of an operation that leaves the ID as it is. */
+export const SAME_HISTORY = -1;
 
 export interface Intent {
   readonly kind: 'truncate' | 'install';
@@ -55,6 +59,7 @@ export interface Intent {
   readonly snapshotNames: readonly string[];
   readonly keptZxid: number;
   readonly repairNumber: number;
+  readonly historyId: number;
 }
 
 export function encodeIntent(intent: Intent): Uint8Array {
@@ -68,6 +73,7 @@ export function encodeIntent(intent: Intent): Uint8Array {
     writeNames(w, intent.snapshotNames);
     w.zxid(intent.keptZxid);
     w.int(intent.repairNumber);
+    w.number(intent.historyId);
   });
 }
 
@@ -114,6 +120,7 @@ function decodeIntent(bytes: Uint8Array): Intent | null {
     snapshotNames: readNames(r),
     keptZxid: r.remaining() > 0 ? r.zxid() : ZXID_NONE,
     repairNumber: r.remaining() > 0 ? r.int() : 0,
+    historyId: r.remaining() > 0 ? r.number() : SAME_HISTORY,
   };
   return r.failed ? null : intent;
 }

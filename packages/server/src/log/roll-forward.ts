@@ -27,7 +27,7 @@ import {
   segmentName,
   snapshotName,
 } from './file-names.ts';
-import { encodeIntent, type Intent, keepsSegment, keepsSnapshot } from './intent.ts';
+import { encodeIntent, type Intent, keepsSegment, keepsSnapshot, SAME_HISTORY } from './intent.ts';
 import { asideName } from './set-aside.ts';
 import type { StorageParts } from './storage-parts.ts';
 import { readSignature, surveyDirectories } from './survey.ts';
@@ -156,7 +156,7 @@ export class RollForward {
     const { segments } = surveyDirectories(port.reader);
     const signature = readSignature(port.reader, segments, options.recordBytesMax);
     const { fields } = watermark;
-    const { kind, zxid, isWatermarked } = this.#intent;
+    const { kind, zxid, isWatermarked, historyId } = this.#intent;
     const isInstall = kind === 'install';
     const change = {
       ...signature,
@@ -165,6 +165,7 @@ export class RollForward {
       wholeSinceZxid: isInstall ? ZXID_MAX : fields.wholeSinceZxid,
       isClosed: isInstall,
       checkpoint: isInstall ? null : fields.checkpoint,
+      origin: historyId === SAME_HISTORY ? fields.origin : { ...fields.origin, id: historyId },
     };
     if (isInstall && !isWatermarked && !watermark.isInForce) watermark.begin(change, next);
     else watermark.rewrite(change, next);

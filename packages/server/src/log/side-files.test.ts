@@ -207,6 +207,7 @@ test('an intent is invalid if the directory has files that it does not list', ()
     snapshotNames: ['snapshot.0', 'snapshot.7'],
     keptZxid: ZXID_NONE,
     repairNumber: 0,
+    historyId: -1,
   } as const;
   const disk = new MemoryDisk();
   disk.put('snap', 'zabra.intent', encodeIntent(intent));

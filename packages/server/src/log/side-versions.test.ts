@@ -97,6 +97,7 @@ test('the first format of each side file round-trips', () => {
     snapshotNames: ['snapshot.0'],
     keptZxid: ZXID_NONE,
     repairNumber: 0,
+    historyId: -1,
   });
 });
 
@@ -156,7 +157,7 @@ describe('zabra.intent', () => {
   const rows: [string, Uint8Array, RegExp][] = [
     [
       'of a later format',
-      ofFuture(INTENT, 4, payloadOf(whole)),
+      ofFuture(INTENT, 5, payloadOf(whole)),
       /format 9, which requires a reader/,
     ],
     ['of rubbish', Buffer.from('Lorem ipsum dolor sit amet'), /it is damaged/],
@@ -193,6 +194,7 @@ describe('zabra.intent', () => {
       snapshotNames: ['snapshot.0'],
       keptZxid: -1,
       repairNumber: 0,
+      historyId: -1,
     } as const;
     disk.put('snap', 'zabra.intent', ofFuture(INTENT, 1, payloadOf(encodeIntent(intent))));
     assert.equal(whyIntentUnread(disk), null);

@@ -15,7 +15,7 @@ import {
   SNAPSHOT_TEMPORARY,
   snapshotName,
 } from './file-names.ts';
-import type { Intent } from './intent.ts';
+import { type Intent, SAME_HISTORY } from './intent.ts';
 import { RollForward } from './roll-forward.ts';
 import { SnapshotWriter } from './snapshot-writer.ts';
 import type { StorageParts } from './storage-parts.ts';
@@ -31,9 +31,9 @@ export interface WantedSnapshot {
 }
 
 /** See `intent`. */
-export type Replaced = Pick<Intent, 'keptZxid' | 'repairNumber'>;
+export type Replaced = Pick<Intent, 'keptZxid' | 'repairNumber' | 'historyId'>;
 
-export const REMOVED: Replaced = { keptZxid: ZXID_NONE, repairNumber: 0 };
+export const REMOVED: Replaced = { keptZxid: ZXID_NONE, repairNumber: 0, historyId: SAME_HISTORY };
 
 /** `given-up`: the job was abandoned and left nothing on disk. */
 export type JobStep = 'more' | 'wait' | 'done' | 'given-up';

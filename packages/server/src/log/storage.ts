@@ -346,17 +346,19 @@ export class Storage {
   /**
    * After SNAP: atomically makes the stream's state the whole durable history. All older snapshots
    * and log files are removed, or renamed so that nothing reads them. Returns a token. The
-   * installation is ordered after earlier appends and before later ones.
+   * installation is ordered after earlier appends and before later ones. `historyId` takes effect
+   * together with the data, so that no interruption leaves one history under the ID of another.
    */
   installSnapshot(
     stream: BodyStream,
     zxid: number,
     digest: TreeDigest | null,
     old: OldFiles = 'removed',
+    historyId = this.historyId,
   ): number {
     const keptZxid = old === 'removed' ? ZXID_NONE : (this.damage?.zxidMin ?? this.lastLoggedZxid);
     const repairNumber = old === 'set-aside' ? nextRepairNumber(this.#port.reader) : 0;
-    const replaced = { keptZxid, repairNumber };
+    const replaced = { keptZxid, repairNumber, historyId };
     this.#isReplacing = true;
     return this.#promise((onStored) => {
       const onInstalled = () => this.#onInstalled(repairNumber, onStored);

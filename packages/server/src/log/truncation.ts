@@ -11,7 +11,7 @@
 
 import { counterOf, ZXID_NONE } from '@zabra/protocol';
 import { isSegmentName, isSnapshotName } from './file-names.ts';
-import type { Intent } from './intent.ts';
+import { type Intent, SAME_HISTORY } from './intent.ts';
 import { Replay, type ReplaySink } from './replay.ts';
 import { RollForward } from './roll-forward.ts';
 import { SnapshotCheck } from './snapshot-reader.ts';
@@ -102,6 +102,7 @@ export class Truncation {
       snapshotNames: this.#survey.snapNames.filter(isSnapshotName),
       keptZxid: ZXID_NONE,
       repairNumber: 0,
+      historyId: SAME_HISTORY,
     };
     this.#isCutting = true;
     new RollForward(this.#parts, intent, () => {

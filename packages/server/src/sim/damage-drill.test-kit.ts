@@ -169,6 +169,7 @@ export class DamageDrill extends Drill {
       snapshotNames: this.namesIn(sid, 'snap').filter((name) => zxidOfSnapshotName(name) >= 0),
       keptZxid: ZXID_NONE,
       repairNumber: 0,
+      historyId: -1,
     });
     disk.submit({ kind: 'replace', directory: 'snap', name: INTENT_FILE, bytes, token: 0 });
     this.run(10);

@@ -54,6 +54,52 @@ describe('a replaced volume with a higher epoch', () => {
   }
 });
 
+describe("a member that is interrupted while it installs another history's snapshot", () => {
+  /** Server 3 has /old-0, and has begun to receive the snapshot of the others, with /new-0. */
+  function receiving(): Drill {
+    const drill = new Drill();
+    drill.dismissCheckers();
+    drill.start();
+    drill.settle();
+    assert.ok(drill.write(3, 1, '/old'));
+    drill.server(3).kill();
+    for (const sid of [1, 2]) drill.wipe(sid);
+    drill.start(1, 2);
+    drill.settle();
+    assert.ok(drill.write(1, 1, '/new'));
+    drill.forget();
+    drill.start(3);
+    drill.setSyncTime(3, 2);
+    drill.waitFor('the snapshot', () => drill.hasSaid(3, 'Getting a snapshot'), 100);
+    return drill;
+  }
+
+  for (const [fault, inject] of [
+    ['a kill', (drill: Drill) => drill.server(3).kill()],
+    ['a power cut', (drill: Drill) => drill.server(3).cutPower()],
+    ['a lost connection', (drill: Drill) => drill.cut(3)],
+  ] as const) {
+    it(`is a rival after ${fault} only if it still has its old data`, () => {
+      const outcomes = new Set<boolean>();
+      for (let ms = 0, isSynced = false; !isSynced; ms += 2) {
+        const drill = receiving();
+        drill.run(ms);
+        isSynced = drill.isSettled();
+        inject(drill);
+        drill.server(drill.leader()).kill();
+        drill.start(3);
+        drill.run(3000);
+        const names = [...drill.server(3).disk.durableFiles('log').keys()];
+        const isReplaced = names.some((name) => name.startsWith('zabra.kept.'));
+        assert.equal(drill.leader() !== -1, isReplaced, `after ${ms} ms:\n${drill.state()}`);
+        if (isReplaced) assert.equal(drill.read(3, '/new-0'), 'x');
+        outcomes.add(isReplaced);
+      }
+      assert.equal(outcomes.size, 2);
+    });
+  }
+});
+
 it('a history is a rival unless it is the same, unknown, or a later recovery', () => {
   const own = { id: newHistoryId(2000, 1), since: 1 };
   const rows: [id: number, isRival: boolean][] = [

@@ -408,7 +408,8 @@ export class ScriptLearnerHost extends ScriptHost implements LearnerHost {
     return false;
   }
 
-  installSnapshot(): number {
+  installSnapshot(historyId: number): number {
+    this.storage.historyId = historyId;
     this.deeds.push('install');
     return this.storage.syncBeforeLeading();
   }

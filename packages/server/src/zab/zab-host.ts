@@ -371,9 +371,9 @@ export interface LearnerHost extends ZabHost {
    * Installs the received snapshot as the state and as the durable base of the log, and fences
    * older log segments (S9). Returns a token; at `onStored`, disk and memory are at the SNAP's
    * zxid. If the role ends first, the peer makes memory match the disk (S3). The link is paused
-   * meanwhile.
+   * meanwhile. `historyId` is the leader's, or 0 if it sent none.
    */
-  installSnapshot(): number;
+  installSnapshot(historyId: number): number;
   /**
    * Informs the observers that we serve of a commit. `leaderSid` is the leader after a
    * reconfiguration, or -1 for any other transaction.

@@ -83,6 +83,7 @@ describe('the doctor on synthetic histories', () => {
       snapshotNames: ['snapshot.0'],
       keptZxid: -1,
       repairNumber: 0,
+      historyId: -1,
     });
     fs.writeFileSync(path.join(patient.versionDir, 'zabra.intent'), intent);
     const before = patient.fingerprint();

@@ -280,7 +280,7 @@ export class Learning extends RoleHost implements LearnerHost {
     return true;
   }
 
-  installSnapshot(): number {
+  installSnapshot(historyId: number): number {
     const { state, disk, committedLog, config } = this.server;
     const intake = this.#intake as SnapshotIntake;
     this.#intake = null;
@@ -300,7 +300,13 @@ export class Learning extends RoleHost implements LearnerHost {
     if (!config.reconfigEnabled) this.parts.reconfiguration.show();
     const digest = config.digestEnabled ? (isExact ? state.digest() : UNKNOWN_DIGEST) : null;
     const { zxid } = intake;
-    this.#installToken = disk.installSnapshot(state.openStream(), zxid, digest, oldFiles);
+    this.#installToken = disk.installSnapshot(
+      state.openStream(),
+      zxid,
+      digest,
+      oldFiles,
+      historyId,
+    );
     return this.#installToken;
   }
 

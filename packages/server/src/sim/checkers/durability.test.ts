@@ -123,6 +123,7 @@ describe('Durability', () => {
       snapshotNames: [],
       keptZxid: -1,
       repairNumber: 0,
+      historyId: -1,
     } as const;
     const replace = { kind: 'replace', directory: 'snap', token: 0, name: 'zabra.intent' } as const;
     bench.submit(1, { ...replace, bytes: encodeIntent(intent) });

@@ -226,7 +226,7 @@ export class Learner {
     }
     this.#link?.pause();
     this.#step = 'installing';
-    this.#token = this.#host.installSnapshot();
+    this.#token = this.#host.installSnapshot(this.#historyId);
   }
 
   /** Call at least every 20 ms, after the turn's other inputs. */
@@ -273,9 +273,8 @@ export class Learner {
 
   #storeCurrentEpoch(): void {
     const { storage } = this.#host;
-    // A leader that sends no history id continues our history, unless it sent a snapshot.
-    const known = this.#syncKind === 'SNAP' ? 0 : storage.historyId;
-    this.#token = storage.storeCurrentEpoch(this.#epoch, this.#historyId || known);
+    // A leader that sends no history id continues the history that is on our disk by now.
+    this.#token = storage.storeCurrentEpoch(this.#epoch, this.#historyId || storage.historyId);
   }
 
   get #isWaitingForDisk(): boolean {
