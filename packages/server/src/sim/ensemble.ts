@@ -7,7 +7,7 @@
 import { assert, type Prng } from '@zabra/protocol';
 import type { DiskRequest } from '../log/disk.ts';
 import { INTENT_FILE, zxidOfSegmentName, zxidOfSnapshotName } from '../log/file-names.ts';
-import { keepsSnapshot, readIntent } from '../log/intent.ts';
+import { keepsSegment, keepsSnapshot, readIntent } from '../log/intent.ts';
 import type { PeerStatus } from '../peer/api/peer-status.ts';
 import type { Exit, LogEvent } from '../peer/api/ready.ts';
 import type { Peer } from '../peer/peer.ts';
@@ -165,7 +165,7 @@ function forgetDeletedFiles({ disk }: SimServer<Peer>, request: DiskRequest): bo
   if (request.kind !== 'replace' || request.name !== INTENT_FILE) return false;
   const intent = readIntent(durableReader(disk));
   const isGivenUp = (name: string): boolean =>
-    zxidOfSegmentName(name) >= 0 ||
+    (zxidOfSegmentName(name) >= 0 && (intent === null || !keepsSegment(intent, name))) ||
     (intent?.kind === 'install' && zxidOfSnapshotName(name) >= 0 && !keepsSnapshot(intent, name));
   return disk.dropDeleted(isGivenUp);
 }
