@@ -310,6 +310,8 @@ describe('seeds with disk damage that once failed', () => {
     [279_357_159_866, 'a damaged observer does not stop an ensemble that nobody has written to'],
     [286_208_393_730, 'a leader diverges only after a member that was cut off has caught up'],
     [308_978_642_202, 'a leader diverges only after a paused member has rejoined'],
+    [411_264_457_369, 'the log that an interrupted truncation keeps is deleted'],
+    [411_264_458_049, 'a damaged member elects leaders that have no transaction'],
     [469_026_937_660, 'a member restarts with its clock set back to the ID of a live session'],
     [469_026_938_854, 'acceptedEpoch is damaged while the first install is interrupted'],
     [469_026_939_451, 'a member is killed while it sets its damaged log aside'],

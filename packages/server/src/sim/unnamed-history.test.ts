@@ -46,3 +46,28 @@ it('an uncommitted proposal in a damaged log is not taken for a lost write', () 
   assert.notEqual(leader.disk.file('log', 'zabra.damaged.1.log.200000001'), null);
   assert.ok(drill.write(3, 1, '/b'));
 });
+
+it('a leader without transactions repairs the member that its quorum needs', () => {
+  const drill = new Drill();
+  drill.start(2, 3);
+  drill.settle();
+  // Server 1 joins by SNAP, so it has a watermark, which shows that it acknowledged nothing.
+  drill.start(1);
+  drill.settle();
+  const loseSnapshot = (name: string): void => {
+    for (const server of drill.ensemble.servers) server.kill();
+    const file = drill.server(1).disk.file('snap', name);
+    assert.ok(file !== null, name);
+    damageFile(file, { kind: 'deleted', position: 0, bit: 0, stray: new Uint8Array() });
+    drill.ensemble.checkers.durability.onDamaged(1);
+  };
+  // A repair before the epoch is established leaves it at the leader's zxid, 0.
+  loseSnapshot('snapshot.100000000');
+  drill.start();
+  drill.setSyncTime(2, 150);
+  drill.settle();
+  loseSnapshot('snapshot.0');
+  drill.start(1, 3);
+  drill.settle();
+  assert.ok(drill.write(1, 1, '/a'));
+});

@@ -153,7 +153,7 @@ export class QuorumWire {
         expectThat(history.acceptedEpoch >= c.epoch, SPEAK, () => `${where()} to epoch ${c.epoch}`);
         const { lastZxid } = history;
         const held = () => `${where()}, its disk ends at ${zxidToHex(lastZxid)}`;
-        expectThat(zxid === 0 || this.#ledger.isEndOf(zxid, lastZxid), SPEAK, held);
+        expectThat(zxid <= 0 || this.#ledger.isEndOf(zxid, lastZxid), SPEAK, held);
         const isGivenUp = epoch === 0 && this.#mayGiveUp(c, Math.max(lastZxid, 0));
         const isTrue = epoch === -1 || epoch === history.currentEpoch || isGivenUp;
         expectThat(

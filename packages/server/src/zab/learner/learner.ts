@@ -23,6 +23,7 @@ import {
   PacketType,
   packetName,
   utf8Decode,
+  ZXID_NONE,
   zxidToHex,
 } from '@zabra/protocol';
 import { recoveryTimeMs } from '../history-id.ts';
@@ -317,9 +318,10 @@ export class Learner {
     this.#step = 'op';
     this.watch.onHeard();
     const { storage, stateCheck } = this.#host;
-    const lastZxid = this.#wantsSnapshot
-      ? 0
-      : (stateCheck.damagedZxidMax ?? storage.lastLoggedZxid);
+    // A leader sends DIFF to a learner at its own zxid, so the request for SNAP must lie below it.
+    const noHistory = this.#opZxid === 0 ? ZXID_NONE : 0;
+    const heldZxid = stateCheck.damagedZxidMax ?? storage.lastLoggedZxid;
+    const lastZxid = this.#wantsSnapshot ? noHistory : heldZxid;
     // Otherwise a leader that should replace our history would consider it ahead of its own.
     const epoch = this.#host.yieldsHistory ? Math.min(currentEpoch, 0) : currentEpoch;
     this.#link?.send(PacketType.ACKEPOCH, lastZxid, encodeEpoch(epoch));
