@@ -76,6 +76,14 @@ describe('QuorumWire', () => {
       },
     ],
     [
+      'ACKEPOCH that asks for SNAP with zxid -1 but counts toward the quorum',
+      /its disk ends at 0$/,
+      (b) => {
+        b.epoch(1, 'acceptedEpoch', 1).says(b.leader, LEADERINFO, EPOCH_1, new Uint8Array(4));
+        b.epoch(2, 'acceptedEpoch', 1).says(b.learner, ACKEPOCH, -1, new Uint8Array(4));
+      },
+    ],
+    [
       'ACK of NEWLEADER before currentEpoch is stored',
       /currentEpoch on disk 0/,
       (b) => b.synchronise().says(b.learner, ACK, EPOCH_1),

@@ -16,6 +16,7 @@ import {
   packetName,
   QuorumPacketReader,
   readAckEpochData,
+  ZXID_NONE,
   zxidToHex,
 } from '@zabra/protocol';
 import { decodeLeaderInfo, decodeLearnerInfo } from '../../zab/learner-info.ts';
@@ -153,7 +154,9 @@ export class QuorumWire {
         expectThat(history.acceptedEpoch >= c.epoch, SPEAK, () => `${where()} to epoch ${c.epoch}`);
         const { lastZxid } = history;
         const held = () => `${where()}, its disk ends at ${zxidToHex(lastZxid)}`;
-        expectThat(zxid <= 0 || this.#ledger.isEndOf(zxid, lastZxid), SPEAK, held);
+        // Zxid -1 asks a leader at zxid 0 for SNAP, and must not count toward its quorum.
+        const claimsNothing = zxid === 0 || (zxid === ZXID_NONE && epoch === -1);
+        expectThat(claimsNothing || this.#ledger.isEndOf(zxid, lastZxid), SPEAK, held);
         const isGivenUp = epoch === 0 && this.#mayGiveUp(c, Math.max(lastZxid, 0));
         const isTrue = epoch === -1 || epoch === history.currentEpoch || isGivenUp;
         expectThat(
