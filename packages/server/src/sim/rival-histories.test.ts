@@ -82,6 +82,7 @@ describe("a member that is interrupted while it installs another history's snaps
     it(`is a rival after ${fault} only if it still has its old data`, () => {
       const outcomes = new Set<boolean>();
       for (let ms = 0, isSynced = false; !isSynced; ms += 2) {
+        assert.ok(ms < 1000, 'server 3 does not synchronize');
         const drill = receiving();
         drill.run(ms);
         isSynced = drill.isSettled();
