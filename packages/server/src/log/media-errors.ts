@@ -21,6 +21,8 @@ export class TolerantReader implements DiskReader {
   readonly decompressors: DiskReader['decompressors'];
   /** The first error of each file that has an unreadable block, by name. */
   readonly errors = new Map<string, string>();
+  /** The number of times that a block could not be read. */
+  errorCount = 0;
   readonly #base: DiskReader;
 
   constructor(base: DiskReader) {
@@ -58,6 +60,7 @@ export class TolerantReader implements DiskReader {
       const { message } = error as Error;
       if (!isMediaError(message)) throw error;
       if (!this.errors.has(name)) this.errors.set(name, `${message} at byte ${position}`);
+      this.errorCount++;
       target.fill(POISON);
     }
   }

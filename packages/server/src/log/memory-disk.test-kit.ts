@@ -13,6 +13,7 @@ import type { DiskDirectory, DiskReader, DiskRequest } from './disk.ts';
 import { DiskFile } from './in-memory/disk-file.ts';
 import { DiskNames } from './in-memory/disk-names.ts';
 import { missingFile, type Step, stepsOf, take } from './in-memory/disk-steps.ts';
+import { FileDamage } from './in-memory/file-damage.ts';
 
 interface Channel {
   readonly names: DiskNames;
@@ -92,6 +93,14 @@ export class MemoryDisk implements DiskReader {
     const file = this.#channels[directory].names.files.get(name);
     assert.ok(file !== undefined, `no file "${name}"`);
     return file.content().slice();
+  }
+
+  /** The damage that reads of the file see. It lasts until the damaged bytes are overwritten. */
+  damage(directory: DiskDirectory, name: string): FileDamage {
+    const file = this.#channels[directory].names.files.get(name);
+    assert.ok(file !== undefined, `no file "${name}"`);
+    file.damage ??= new FileDamage();
+    return file.damage;
   }
 
   list(directory: DiskDirectory): string[] {

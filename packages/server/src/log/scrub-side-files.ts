@@ -22,7 +22,7 @@ export function damagedSideFiles(
   const damaged: DamagedSideFile[] = [];
   const mark = txnLog.marks.damagedName();
   if (mark !== null) damaged.push({ name: mark, restore: () => txnLog.marks.restore() });
-  if (watermark.isDamaged(port.reader)) {
+  if (watermark.isDamaged()) {
     damaged.push({ name: WATERMARK_FILE, restore: () => watermark.restore() });
   }
   if (epochs === null) return damaged;

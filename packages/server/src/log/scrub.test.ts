@@ -107,6 +107,17 @@ test('a side file is rewritten only after a snapshot has saved the in-memory sta
   assert.ok(disk.sizeBytes('log', 'zabra.watermark') > 0);
 });
 
+for (const slotIndex of [0, 1]) {
+  test(`the scrub replaces a watermark whose slot ${slotIndex} cannot be read`, () => {
+    const scrubbed = new Scrubbed(10, 20);
+    const { disk, storage } = scrubbed.host;
+    disk.damage('log', 'zabra.watermark').makeUnreadable(slotIndex * 4096, (slotIndex + 1) * 4096);
+    scrubbed.runUntil(() => storage.scrubStats.passCount === 1);
+    assert.equal(storage.scrubStats.repairCount, 1);
+    assert.equal(disk.read('log', 'zabra.watermark', 0, new Uint8Array(8192)), 8192);
+  });
+}
+
 test('a snapshot that recovery could not use is immediately treated as damaged', () => {
   const { host } = new Scrubbed(10, 20);
   host.snapshot();

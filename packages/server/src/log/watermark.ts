@@ -189,10 +189,16 @@ export class Watermark {
     this.#sequence += LOST_LOG_SEQUENCES;
   }
 
-  /** Whether the file has lost a synced update. Used by the scrub. */
-  isDamaged(reader: DiskReader): boolean {
+  /**
+   * Whether the file has lost a synced update, or could lose the next one: an update does not
+   * replace a whole block, so an unreadable slot can stay unreadable. Used by the scrub.
+   */
+  isDamaged(): boolean {
     if (!this.#isInForce || this.#durableSequence === 0) return false;
-    return (readWatermark(reader)?.sequence ?? 0) < this.#durableSequence;
+    const { reader } = this.#port;
+    const { errorCount } = reader;
+    const sequence = readWatermark(reader)?.sequence ?? 0;
+    return sequence < this.#durableSequence || reader.errorCount > errorCount;
   }
 
   restore(): void {

@@ -321,6 +321,7 @@ describe('seeds with disk damage that once failed', () => {
     [1_017_199_698_333, 'a diverged follower rejoins with a proposal that is not committed yet'],
     [1_028_779_460_819, 'a member with a snapshot but no transaction yields in an election'],
     [1_066_889_035_991, 'a leader that never served is killed while it installs a snapshot'],
+    [1_068_732_335_657, 'one slot of the watermark cannot be read, and the other is newer'],
     [1_079_387_878_374, 'two of five members are empty and wait for all voters'],
   ];
   for (const [seed, what] of rows) {
