@@ -315,6 +315,7 @@ describe('seeds with disk damage that once failed', () => {
     [469_026_937_660, 'a member restarts with its clock set back to the ID of a live session'],
     [469_026_938_854, 'acceptedEpoch is damaged while the first install is interrupted'],
     [469_026_939_451, 'a member is killed while it sets its damaged log aside'],
+    [841_256_826_112, 'a leader diverges at the zxid at which a follower has agreed with it'],
     [845_400_315_395, 'an observer diverges behind its master, and only refused writes follow'],
     [845_400_317_992, 'a damaged member without a history ID has uncommitted proposals'],
     [1_017_199_694_517, 'a leader repairs its log before the first transaction of its epoch'],

@@ -45,6 +45,22 @@ describe('a member whose tree has changed without a transaction', () => {
       assert.equal(drill.metric(victim, 'zabra_diverged'), 0);
     });
 
+    it(`is the only one that is replaced as a ${role}, also if no write has followed`, () => {
+      const drill = new DamageDrill();
+      const leader = drill.leader();
+      const [witness = 0, follower = 0] = drill.sids.filter((sid) => sid !== leader);
+      const victim = role === 'leader' ? leader : follower;
+      const { digest } = drill.peer(victim).status();
+      // The witness confirms the leader's digest at the zxid that will be disputed.
+      drill.cut(witness);
+      drill.run(500);
+      diverge(drill.ensemble, drill.peer(victim));
+      drill.cut(follower);
+      drill.waitFor('the repair', () => touchedSids(drill).length > 0 && drill.isSettled());
+      assert.deepEqual(touchedSids(drill), [victim]);
+      for (const sid of drill.sids) assert.equal(drill.peer(sid).status().digest, digest);
+    });
+
     it(`overwrites nobody as a ${role} while the third member is down`, () => {
       const drill = new DamageDrill({ readOnlyAfterMs: 100 });
       const leader = drill.leader();

@@ -91,7 +91,7 @@ export class Disputes {
     const heard = new Set([sid]);
     for (const handler of this.#handlers.values()) {
       if (handler.isObserver || !handler.isForwarded) continue;
-      const said = this.#hear(handler, claim.zxid);
+      const said = this.#hear(handler, claim);
       if (said !== null || !handler.has(Since.DIGEST_CHECK)) heard.add(handler.sid);
       const isWitness = said?.opinion === Opinion.AGREES && isIndependent(said, claim);
       if (isWitness) forLeader.set(handler.sid, said.standing);
@@ -110,11 +110,15 @@ export class Disputes {
     return theirs < MATCHED ? 'follower' : 'open';
   }
 
-  /** An agreement from before that zxid proves nothing, so the follower is asked again. */
-  #hear(handler: LearnerHandler, zxid: number): Testimony | null {
+  /**
+   * An agreement from before the mismatch proves nothing, so the follower is asked again. That
+   * includes an agreement on the claimant's own tree, from which the leader has since diverged.
+   */
+  #hear(handler: LearnerHandler, claim: Testimony): Testimony | null {
     const { testimony } = handler;
     if (testimony === null) return null;
-    if (testimony.zxid >= zxid || testimony.opinion === Opinion.DIFFERS) return testimony;
+    const isEarlier = testimony.zxid < claim.zxid || isSameClaim(testimony, claim);
+    if (!isEarlier || testimony.opinion === Opinion.DIFFERS) return testimony;
     if (handler.state === 'broadcast') {
       handler.testimony = null;
       // A follower that is ahead of our commits could not compare.
