@@ -49,8 +49,8 @@ class Resource {
   readonly taken: string[] = [];
   readonly faults: string[] = [];
   /**
-   * Programs whose session the test ends. A lease has no fencing token, so theirs do not count
-   * until they have run again and left.
+   * Programs whose session the test ends, until they have run again and left. They cannot know in
+   * time that they hold nothing.
    */
   readonly #deposed = new Map<string, 'ending' | 'ended'>();
   #highest = 0n;
@@ -66,6 +66,10 @@ class Resource {
     this.#deposed.set(who, 'ended');
   }
 
+  isDeposed(who: string): boolean {
+    return this.#deposed.has(who);
+  }
+
   /** Returns `stale` if the sender has lost the lock, otherwise `ok`. */
   on(who: string, line: string): 'ok' | 'stale' {
     const [word, text = ''] = line.split(' ');
@@ -79,7 +83,7 @@ class Resource {
     if (word === 'enter') {
       this.entries.set(who, (this.entries.get(who) ?? 0) + 1);
       this.holders.set(who, token);
-      const names = [...this.holders.keys()].filter((name) => !this.#deposed.has(name));
+      const names = [...this.holders.keys()].filter((name) => !this.isDeposed(name));
       if (token === 0n && names.length > this.#limit) {
         this.faults.push(`${names.join()} have ${this.#limit} leases`);
       }
@@ -128,7 +132,8 @@ function workOf(resource: Resource, name: string, hasTokens: boolean): LockWork<
       const stoodStill = performance.now() - lastMs > STILL_MS;
       lastMs = performance.now();
       const isOk = resource.on(name, `${word} ${shown}`) === 'ok';
-      if (!isOk && !signal.aborted && !stoodStill) resource.faults.push(`${name} did not know`);
+      const couldKnow = !stoodStill && !resource.isDeposed(name);
+      if (!isOk && !signal.aborted && couldKnow) resource.faults.push(`${name} did not know`);
       return isOk;
     };
     if (!tell('enter')) return;
