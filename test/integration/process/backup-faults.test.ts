@@ -222,7 +222,11 @@ it('B6: a schedule records large znodes, frees old files, and fails visibly', ()
       let damaged = '';
       await waitFor('a new range', DEADLINE_MS, () => {
         const newest = filesIn(range, 'snapshot.').findLast((file) => /\.[\da-f]+$/.test(file));
-        if (newest !== undefined && newest !== damaged) flipBit((damaged = newest), 100);
+        if (newest !== undefined && newest !== damaged) {
+          // This throws while a new file is still empty, and is then tried again.
+          flipBit(newest, 100);
+          damaged = newest;
+        }
         return /^Gap.*\n.*snapshot of/m.test(recorder.out);
       });
       const lost = filesIn(join(to, 'archive/2'), 'snapshot.').map(
