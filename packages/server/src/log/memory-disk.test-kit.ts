@@ -90,15 +90,12 @@ export class MemoryDisk implements DiskReader {
 
   /** Returns a copy of the file's contents, which a test can modify and write back. */
   bytes(directory: DiskDirectory, name: string): Uint8Array {
-    const file = this.#channels[directory].names.files.get(name);
-    assert.ok(file !== undefined, `no file "${name}"`);
-    return file.content().slice();
+    return this.#existingFile(directory, name).content().slice();
   }
 
   /** The damage that reads of the file see. It lasts until the damaged bytes are overwritten. */
   damage(directory: DiskDirectory, name: string): FileDamage {
-    const file = this.#channels[directory].names.files.get(name);
-    assert.ok(file !== undefined, `no file "${name}"`);
+    const file = this.#existingFile(directory, name);
     file.damage ??= new FileDamage();
     return file.damage;
   }
@@ -156,6 +153,12 @@ export class MemoryDisk implements DiskReader {
   get #running(): Channel[] {
     const { log, snap } = this.#channels;
     return [...(this.isLogStuck ? [] : [log]), ...(this.isSnapStuck ? [] : [snap])];
+  }
+
+  #existingFile(directory: DiskDirectory, name: string): DiskFile {
+    const file = this.#channels[directory].names.files.get(name);
+    assert.ok(file !== undefined, `no file "${name}"`);
+    return file;
   }
 
   #carryOut(request: DiskRequest): void {
