@@ -200,6 +200,23 @@ describe('followers that are low on memory or disk', () => {
     });
   }
 
+  it('replace their log if the snapshots for a purge no longer fit', () => {
+    const drill = new RoomDrill(ROOMY_DIFFS);
+    const [leader, [first = 0]] = [drill.leader(), drill.followers];
+    for (let count = 0; count < 20; count++) drill.takesGrowth(leader, 100_000);
+    drill.forget();
+    drill.setFree(first, 15, 200);
+    assert.equal(drill.countOf(first, /Wrote a snapshot/), 1, 'a series has begun');
+    // Its next snapshot needs 5.2 MiB, and one from the leader 2.9 MiB.
+    drill.setFree(first, 5, 200);
+    for (let count = 0; count < 20; count++) {
+      drill.ask(setRequest('/grown0', 'y'.repeat(100_000)), leader);
+      drill.run(50);
+    }
+    drill.settle();
+    assert.ok(drill.hasSaid(first, 'by SNAP'));
+  });
+
   for (const isOneDown of [false, true]) {
     it(`stay in a quorum that needs them, with ${isOneDown ? 'one' : 'no'} member down`, () => {
       const drill = new RoomDrill(ROOMY_DIFFS);

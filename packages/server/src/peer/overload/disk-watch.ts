@@ -135,7 +135,8 @@ export class DiskWatch {
   mustFetch(isLogGrowing: boolean): boolean {
     if (this.retainCount === 0) return false;
     if (this.loggedBytes - this.#fetchedBytes <= this.reserveBytes / 4) return false;
-    const isPurging = this.#series.leftCount > 0 || Number.isFinite(this.#afterSnapshotBytes);
+    // An unfinished series is no reason to wait: its next snapshot may never fit.
+    const isPurging = Number.isFinite(this.#afterSnapshotBytes);
     return policy.mustFetch(this.facts, this.level, isLogGrowing && !isPurging);
   }
 
