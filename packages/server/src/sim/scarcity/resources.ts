@@ -34,7 +34,7 @@ export class Resources {
     peer.onMemoryLimit({ limitBytes, source: 'the plan', ceilingBytes: own });
     const report = (): void => {
       if (server.machine !== peer) return;
-      const { diskBytes: sizeBytes } = this.#scarcity;
+      const sizeBytes = this.#scarcity.diskBytes[server.sid - 1] as number;
       const space = { freeBytes: this.#freeBytesOf(server), sizeBytes };
       peer.onDiskSpace({ log: space, snap: space, isShared: true });
       this.#clock.after(REPORT_US, report);
@@ -44,7 +44,7 @@ export class Resources {
 
   #freeBytesOf({ sid, disk }: SimServer<Peer>): number {
     const { diskBytes, otherBytes } = this.#scarcity;
-    return diskBytes - (otherBytes[sid - 1] as number) - disk.usedBytes;
+    return (diskBytes[sid - 1] as number) - (otherBytes[sid - 1] as number) - disk.usedBytes;
   }
 
   onStored(server: SimServer<Peer>): void {

@@ -12,6 +12,7 @@ import { VICES, type ViceName } from './vices.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
+const LARGE_DISK_BYTES = 1024 * MIB;
 /** Regular snapshots then compete with the log for a small disk. */
 const SNAP_LOG_BYTES = 300 * KIB;
 /** They spend the reserves, and come on top of the other vices. */
@@ -23,8 +24,8 @@ export interface Scarcity {
   readonly memoryBytes: number;
   /** By sid - 1. A lowered capacity, as in a fragmented process, makes a run shorter. */
   readonly ceilingBytes: readonly number[];
-  /** The size of each member's disk. */
-  readonly diskBytes: number;
+  /** By sid - 1. An observer's disk is large, because the leader assumes that it has room. */
+  readonly diskBytes: readonly number[];
   /** By sid - 1: the space that other files take. */
   readonly otherBytes: readonly number[];
   /** How long the syncs of one member take during the flood; 0 if it is as fast as the others. */
@@ -67,10 +68,11 @@ export function drawScarcityPlan(prng: Prng): [Plan, Scarcity] {
       throttle,
     },
   };
+  const voterDiskBytes = isDiskSmall ? 40 * messageBytes + MIB + prng.below(MIB) : LARGE_DISK_BYTES;
   const scarcity = {
     memoryBytes,
     ceilingBytes,
-    diskBytes: isDiskSmall ? 40 * messageBytes + MIB + prng.below(MIB) : 1024 * MIB,
+    diskBytes: ceilingBytes.map((_, i) => (i < voterCount ? voterDiskBytes : LARGE_DISK_BYTES)),
     messageBytes,
     vices: Array.from({ length: 1 + prng.below(4) }, (): ViceName => prng.pick(VICE_NAMES)),
     floodMs: prng.pick([1500, 3000, 3000, 12_000]),
@@ -80,7 +82,7 @@ export function drawScarcityPlan(prng: Prng): [Plan, Scarcity] {
   const snapSizeLimitBytes = isDiskSmall && prng.chance(1, 2) ? SNAP_LOG_BYTES : 0;
   if (prng.chance(1, 5)) scarcity.vices.push('permitting');
   // Less than two reserves, so that every disk is low before the first one is full.
-  const otherBytesMax = isDiskSmall && prng.chance(1, 2) ? scarcity.diskBytes / 12 : 1;
+  const otherBytesMax = isDiskSmall && prng.chance(1, 2) ? voterDiskBytes / 12 : 1;
   const otherBytes = ceilingBytes.map(() => prng.below(Math.floor(otherBytesMax)));
   // Several floods of one kind have the most writes in flight when the fullest disk fills.
   const flood = prng.pick(FLOOD_NAMES);

@@ -97,7 +97,7 @@ class Siege {
   /** Without autopurge, only the operator frees a small disk. */
   get #isLogKept(): boolean {
     const { diskBytes, memoryBytes } = this.#scarcity;
-    return this.#stage.plan.autopurgeIntervalMs === 0 && diskBytes < memoryBytes;
+    return this.#stage.plan.autopurgeIntervalMs === 0 && Math.min(...diskBytes) < memoryBytes;
   }
 
   #unleash(): void {
