@@ -75,6 +75,18 @@ it('a member that joined full disks by snapshot sends no snapshots when it leads
   assert.ok(!drill.hasSaid(replaced, 'Sending SNAP'));
 });
 
+it('a snapshot that lacked space starts as soon as it fits', () => {
+  const drill = new RoomDrill({ snapCount: 10 });
+  const [first = 0] = drill.followers;
+  drill.setFree(first, 100);
+  drill.write(drill.leader(), 30, '/logged');
+  drill.run(20_000);
+  assert.ok(drill.hasSaid(first, 'Cannot write a snapshot'));
+  drill.forget();
+  drill.setFree(first, 10_000);
+  assert.ok(drill.hasSaid(first, 'Wrote a snapshot'));
+});
+
 describe('followers that are low on memory or disk', () => {
   it('block growth only if the other members are not a quorum', () => {
     const drill = new RoomDrill();

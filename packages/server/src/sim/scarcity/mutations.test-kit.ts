@@ -116,15 +116,6 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     ...SEEDS,
   },
   {
-    rule: 'A snapshot that lacked space starts as soon as it fits',
-    file: 'peer/snapshot-keeper.js',
-    find: 'isEarly && this.#failedCount > 0',
-    replace: 'isEarly',
-    property: /^A server never runs out of disk/,
-    firstSeed: 103_620_830,
-    ...SEEDS,
-  },
-  {
     rule: "Updates in flight count against the followers' disks",
     file: 'peer/overload/write-gate.js',
     find: 'this.#orderedCost + bytes > this.#logCostMax',
