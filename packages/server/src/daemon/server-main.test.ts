@@ -76,11 +76,11 @@ describe('zabra server, CPU priority', () => {
   it('is raised if permitted, and unchanged if the user has set it', async () => {
     const port = await freePort();
     const args = [process.execPath, ZABRA, 'server', config(`clientPort=${port}`)];
-    for (const [niceness, wanted] of [
-      [0, asked()],
-      [3, 3],
-    ] as const) {
-      const server = new Program('nice', ['-n', String(niceness), ...args]);
+    for (const increment of [0, 3]) {
+      // `nice` adds to the niceness of the tests themselves, up to the maximum of 19.
+      const given = Math.min(os.getPriority() + increment, 19);
+      const wanted = given === 0 ? asked() : given;
+      const server = new Program('nice', ['-n', String(increment), ...args]);
       await waitForWord(port, 'srvr', /^Mode: standalone$/m);
       assert.equal(os.getPriority(server.process.pid), wanted);
       server.process.kill('SIGKILL');
