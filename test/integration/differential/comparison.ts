@@ -63,7 +63,7 @@ export async function compareRun(
       await waitUntilApplied(ports.realLeader, real.lastZxid);
     }
     const [seenReal, seenOurs] = await Promise.all([real.perform(step), ours.perform(step)]);
-    const done = { step, real: seenReal, ours: seenOurs };
+    const done = { step, real: await real.awaitCloses(seenReal, seenOurs), ours: seenOurs };
     performed.push(done);
     mismatch = compareStep(done, hidden, peer);
     if (mismatch !== null) break;

@@ -111,7 +111,21 @@ export class ServerRun {
     else if (step.kind === 'drop') await this.#drop(step.slot);
     else await this.#fault(step.slot, step.fault);
     await this.#closingPings(step);
-    return this.#take();
+    return this.#links.map((_, slot) => this.#take(slot));
+  }
+
+  /**
+   * Completes the last step's transcript by waiting for the close of each connection that the other
+   * server has closed. A ping reply does not prove that Apache will keep the connection open.
+   */
+  async awaitCloses(seen: StepTranscript, other: StepTranscript): Promise<StepTranscript> {
+    return await Promise.all(
+      seen.map(async (entries, slot) => {
+        if (other[slot]?.at(-1)?.kind !== 'closed') return entries;
+        await this.#links[slot]?.waitForClose();
+        return [...entries, ...this.#take(slot)];
+      }),
+    );
   }
 
   /** Closes all sessions that the run made and that may still live. */
@@ -204,16 +218,14 @@ export class ServerRun {
     }
   }
 
-  #take(): StepTranscript {
-    return this.#links.map((link, slot) => {
-      const old = this.#old[slot] ?? null;
-      const before: Entry[] = (old?.take() ?? []).map((entry) =>
-        entry.kind === 'closed' ? { kind: 'old-closed', body: '' } : entry,
-      );
-      this.#old[slot] = null;
-      const entries = [...before, ...(link?.take() ?? [])];
-      if (link?.closed === true) this.#links[slot] = null;
-      return entries;
-    });
+  #take(slot: number): Entry[] {
+    const link = this.#links[slot] ?? null;
+    const before: Entry[] = (this.#old[slot]?.take() ?? []).map((entry) =>
+      entry.kind === 'closed' ? { kind: 'old-closed', body: '' } : entry,
+    );
+    this.#old[slot] = null;
+    const entries = [...before, ...(link?.take() ?? [])];
+    if (link?.closed === true) this.#links[slot] = null;
+    return entries;
   }
 }
