@@ -9,7 +9,13 @@ import { after, before, describe, it } from 'node:test';
 import { OPEN_ACL_UNSAFE, OpCode } from '@zabra/protocol';
 import { TestEnsemble } from '../process/ensemble.ts';
 import { QUOTA_LIMITS, QUOTA_ROOT, QUOTA_STATS } from './paths.ts';
-import type { AclEntry, ConnectStep, Field, Request } from './program.ts';
+import {
+  type AclEntry,
+  type ConnectStep,
+  connectStep,
+  type Field,
+  type Request,
+} from './program.ts';
 import { SECTIONS } from './sections.ts';
 import { CONFIGURATION } from './server-pair.ts';
 import { ServerRun } from './server-run.ts';
@@ -168,17 +174,7 @@ function stepOf(calls: readonly Call[]): ConnectStep {
   const requests = calls.map(([opcode, ...fields], index): Request => {
     return { xid: index + 1, opcode, fields, cut: 0 };
   });
-  return {
-    kind: 'connect',
-    slot: 0,
-    session: { kind: 'new', label: 's1' },
-    password: 'right',
-    timeoutMs: 10_000,
-    zxidBack: 0,
-    readOnly: false,
-    cut: 0,
-    requests,
-  };
+  return connectStep(0, { kind: 'new', label: 's1' }, 10_000, requests);
 }
 
 describe('intentional differences in the replies of Zabra', { concurrency: 1 }, () => {

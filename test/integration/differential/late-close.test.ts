@@ -7,24 +7,14 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { describe, it } from 'node:test';
-import { ErrorCode, JuteWriter } from '@zabra/protocol';
+import { ErrorCode, JuteWriter, REPLY_HEADER_BYTES, writeReplyHeader } from '@zabra/protocol';
 import { compareRun, type Mismatch } from './comparison.ts';
-import type { Program } from './program.ts';
+import { connectStep, type Program } from './program.ts';
 import { ServerPair } from './server-pair.ts';
 
 const UNKNOWN = { xid: 1, opcode: 5000, fields: [], cut: 0 };
 const PROGRAM: Program = [
-  {
-    kind: 'connect',
-    slot: 0,
-    session: { kind: 'new', label: 's1' },
-    password: 'right',
-    timeoutMs: 0,
-    zxidBack: 0,
-    readOnly: false,
-    cut: 0,
-    requests: [],
-  },
+  connectStep(0, { kind: 'new', label: 's1' }, 0),
   { kind: 'batch', parts: [{ slot: 0, requests: [UNKNOWN] }], pieces: 1 },
 ];
 const CLOSE_DELAY_MS = 500;
@@ -66,8 +56,8 @@ function relay(client: Socket, port: number, onRefused: (client: Socket) => void
       return;
     }
     const reply = new JuteWriter(20);
-    // The length, the xid, both halves of the zxid, and the error.
-    for (const int of [16, UNKNOWN.xid, -1, -1, ErrorCode.UNIMPLEMENTED]) reply.int(int);
+    reply.int(REPLY_HEADER_BYTES);
+    writeReplyHeader(reply, { xid: UNKNOWN.xid, zxid: -1, err: ErrorCode.UNIMPLEMENTED });
     client.write(reply.toBytes());
     onRefused(client);
   });

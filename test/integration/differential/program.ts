@@ -63,6 +63,17 @@ export interface ConnectStep {
   readonly requests: readonly Request[];
 }
 
+/** A valid handshake, followed by the given requests. */
+export function connectStep(
+  slot: number,
+  session: SessionChoice,
+  timeoutMs: number,
+  requests: readonly Request[] = [],
+): ConnectStep {
+  const valid = { password: 'right', zxidBack: 0, readOnly: false, cut: 0 } as const;
+  return { kind: 'connect', slot, session, timeoutMs, requests, ...valid };
+}
+
 /** Requests of one connection, or reads of several at the same time. */
 export interface BatchStep {
   readonly kind: 'batch';

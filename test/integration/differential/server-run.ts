@@ -12,6 +12,7 @@ import { Names } from './names.ts';
 import {
   type BatchStep,
   type ConnectStep,
+  connectStep,
   type Field,
   type FrameFault,
   type Request,
@@ -33,17 +34,7 @@ const FAULT_BYTES: Readonly<Record<FrameFault, readonly number[]>> = {
 };
 
 function setupStep(label: string, kind: 'new' | 'resume', requests: Request[]): ConnectStep {
-  return {
-    kind: 'connect',
-    slot: 0,
-    session: { kind, label },
-    password: 'right',
-    timeoutMs: SETUP_TIMEOUT_MS,
-    zxidBack: 0,
-    readOnly: false,
-    cut: 0,
-    requests,
-  };
+  return connectStep(0, { kind, label }, SETUP_TIMEOUT_MS, requests);
 }
 
 /** Runs as the super user, since an earlier run may have restricted the ACLs of shared znodes. */

@@ -10,7 +10,12 @@ import { JuteWriter, OPEN_ACL_UNSAFE, OpCode, opName, Xid } from '@zabra/protoco
 import { encodeConnect, encodeRequest } from '../differential/encode.ts';
 import { Link } from '../differential/link.ts';
 import { Names } from '../differential/names.ts';
-import type { Field, Request, SessionChoice } from '../differential/program.ts';
+import {
+  connectStep,
+  type Field,
+  type Request,
+  type SessionChoice,
+} from '../differential/program.ts';
 import { renderEntry } from '../differential/transcript.ts';
 import { TestEnsemble } from '../process/ensemble.ts';
 import type { ServerKind } from '../process/server-process.ts';
@@ -72,15 +77,7 @@ class Mover {
   async #connect(role: string, session: SessionChoice): Promise<Link> {
     const link = await Link.open(this.#ports.get(role) ?? 0, this.#names, session.label);
     const w = new JuteWriter(256);
-    const how = { zxidBack: 0, readOnly: false, cut: 0, requests: [] };
-    const step = {
-      kind: 'connect',
-      slot: 0,
-      session,
-      password: 'right',
-      timeoutMs: 30_000,
-    } as const;
-    encodeConnect(w, { ...step, ...how }, this.#names);
+    encodeConnect(w, connectStep(0, session, 30_000), this.#names);
     link.send(w.toBytes(), []);
     await link.settle();
     return link;

@@ -6,7 +6,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AddWatchMode, CreateMode, OpCode } from '@zabra/protocol';
-import type { ConnectStep, Field, Request, Step } from '../differential/program.ts';
+import {
+  type ConnectStep,
+  connectStep,
+  type Field,
+  type Request,
+  type Step,
+} from '../differential/program.ts';
 import { ServerRun } from '../differential/server-run.ts';
 import { type Entry, renderEntry } from '../differential/transcript.ts';
 import { plainCreate, versioned } from '../differential/write-requests.ts';
@@ -66,17 +72,7 @@ const WORKER = 0;
 const WATCHER = 1;
 
 function connect(slot: number): ConnectStep {
-  return {
-    kind: 'connect',
-    slot,
-    session: { kind: 'new', label: `s${slot}` },
-    password: 'right',
-    timeoutMs: 30_000,
-    zxidBack: 0,
-    readOnly: false,
-    cut: 0,
-    requests: [],
-  };
+  return connectStep(slot, { kind: 'new', label: `s${slot}` }, 30_000);
 }
 
 function batch(slot: number, calls: readonly Call[]): Step {

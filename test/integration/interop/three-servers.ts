@@ -5,7 +5,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Request } from '../differential/program.ts';
+import { connectStep, type Request } from '../differential/program.ts';
 import { CONFIGURATION } from '../differential/server-pair.ts';
 import { ServerRun } from '../differential/server-run.ts';
 import { renderEntry } from '../differential/transcript.ts';
@@ -61,17 +61,10 @@ export class ThreeServers {
   /** Pipelines the calls and returns the client's transcript. `$` is a fresh znode for this run. */
   async seenBy(kind: ServerKind, calls: readonly Call[]): Promise<string> {
     const run = await ServerRun.begin(this.portOf(kind), `/run-${this.#runCount++}`);
-    const [seen = []] = await run.perform({
-      kind: 'connect',
-      slot: 0,
-      session: { kind: 'new', label: 's' },
-      password: 'right',
-      timeoutMs: 30_000,
-      zxidBack: 0,
-      readOnly: false,
-      cut: 0,
-      requests: calls.map((call, index) => ({ ...call, xid: index + 1, cut: 0 })),
-    });
+    const requests = calls.map((call, index) => ({ ...call, xid: index + 1, cut: 0 }));
+    const [seen = []] = await run.perform(
+      connectStep(0, { kind: 'new', label: 's' }, 30_000, requests),
+    );
     await run.end();
     return seen.map(renderEntry).join('\n');
   }
