@@ -72,7 +72,7 @@ night_gray() {
   install_gray
   part 'rules of gray' "${tests[@]}" test/system/gray
   part 'gray, fixed scenarios' "${gray[@]}" --only fixed
-  part "gray from seed $seed" except_failover "${gray[@]}" --seed "$seed"
+  part "gray from seed $seed" "${gray[@]}" --seed "$seed"
 }
 
 night_chaos() {
@@ -209,11 +209,6 @@ interop_file() {
 install_gray() {
   install_peers
   command -v mkfs.btrfs >/dev/null || part 'install btrfs' apt-get install -y -q btrfs-progs
-}
-
-# Status 3 means that only rows about the loss of the leader differ. They are printed as open.
-except_failover() {
-  "$@" || [ $? -eq 3 ]
 }
 
 install_peers() {

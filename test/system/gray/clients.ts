@@ -17,6 +17,8 @@ export interface Noticed {
   readonly errors: Readonly<Record<string, number>>;
   readonly disconnections: number;
   readonly expiries: number;
+  /** How many of those concern sessions with the short timeout. */
+  readonly short: { readonly disconnections: number; readonly expiries: number };
   /** The longest time from the first attempt of a request to its success, or to the present. */
   readonly stallMs: number;
   readonly requestsPerSecond: number;
@@ -28,7 +30,8 @@ export interface Noticed {
 function emptyRecord() {
   const errors: Record<string, number> = {};
   const sums = { disconnections: 0, expiries: 0, stallMs: 0, requests: 0, writtenBytes: 0 };
-  return { sinceMs: performance.now(), errors, ...sums };
+  const short = { disconnections: 0, expiries: 0 };
+  return { sinceMs: performance.now(), errors, short, ...sums };
 }
 
 export class Clients {
@@ -49,8 +52,13 @@ export class Clients {
     this.#sessions.push(zk);
     let wasConnected = true;
     zk.onState((state) => {
-      if (wasConnected && state !== 'CONNECTED') this.#record.disconnections++;
-      if (state === 'EXPIRED') this.#record.expiries++;
+      const record = this.#record;
+      for (const counts of sessionTimeoutMs > SHORT_SESSION_MS
+        ? [record]
+        : [record, record.short]) {
+        if (wasConnected && state !== 'CONNECTED') counts.disconnections++;
+        if (state === 'EXPIRED') counts.expiries++;
+      }
       wasConnected = state === 'CONNECTED';
     });
     return zk;

@@ -14,7 +14,7 @@ import { ROOT } from '../../integration/process/server-process.ts';
 import type { FixedResult } from './fixed-checks.ts';
 import { FIXED } from './fixed-scenarios.ts';
 import type { Observation } from './observation.ts';
-import { describeScenario, drawScenarios, isFailover, type Scenario } from './scenarios.ts';
+import { describeScenario, drawScenarios, type Scenario } from './scenarios.ts';
 import { compileTools, type Setting, Trial } from './trial.ts';
 import * as verdicts from './verdict.ts';
 import { BURST } from './workloads.ts';
@@ -24,7 +24,6 @@ const WORDS: Readonly<Record<verdicts.Verdict, string>> = {
   same: 'ok',
   worse: 'not ok',
   notMeasured: 'not ok (not measured)',
-  worseInFailover: 'open (failover)',
 };
 
 const output = (command: string, ...args: string[]): string =>
@@ -82,7 +81,7 @@ function readOptions() {
 
 function titleOf(row: Scenario | string): string {
   if (typeof row === 'string') return `${row}: ${FIXED[row]?.description}`;
-  return `${row.row}: ${describeScenario(row)}${isFailover(row) ? ' [failover]' : ''}`;
+  return `${row.row}: ${describeScenario(row)}`;
 }
 
 function save(record: object): void {
@@ -106,7 +105,7 @@ function print(system: string, observation: Observation | Error): void {
 
 async function compare(scenario: Scenario): Promise<verdicts.Verdict> {
   const runs: boolean[] = [];
-  let hasRefusals = false;
+  const wasStopped = scenario.troubles.some(({ name }) => name === 'restart');
   while (verdicts.doesRowDiffer(runs) === null) {
     const run = runs.length + 1;
     const own = startTrial<Observation>('zabra', scenario, `${scenario.row}.${run}`);
@@ -120,14 +119,12 @@ async function compare(scenario: Scenario): Promise<verdicts.Verdict> {
     print('Zabra', zabra);
     print('Apache', apache);
     if (zabra instanceof Error || apache instanceof Error) return 'notMeasured';
-    const differences = verdicts.differences(zabra, apache);
+    const differences = verdicts.differences(zabra, apache, wasStopped);
     save({ type: 'run', row: scenario.row, run, scenario, differences, zabra, apache });
     if (differences.length > 0) console.log(`  run ${run} is worse in: ${differences.join(', ')}`);
     runs.push(differences.length > 0);
-    hasRefusals ||= verdicts.hasRefusals(zabra);
   }
-  if (!verdicts.doesRowDiffer(runs)) return 'same';
-  return isFailover(scenario) && !hasRefusals ? 'worseInFailover' : 'worse';
+  return verdicts.doesRowDiffer(runs) ? 'worse' : 'same';
 }
 
 async function check(name: string): Promise<verdicts.Verdict> {

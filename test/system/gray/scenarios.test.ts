@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { drawScenarios, isFailover, type Scenario, TROUBLES } from './scenarios.ts';
+import { drawScenarios, TROUBLES } from './scenarios.ts';
 import { WORKLOADS } from './workloads.ts';
 
 const SEEDS = Array.from({ length: 200 }, (_, index) => index * 5_000_000_011);
@@ -34,20 +34,5 @@ it('every row makes a member sick, with troubles that affect different things', 
     const kinds = troubles.map(({ name }) => TROUBLES[name]);
     assert.ok(kinds.some(({ scope }) => scope === 'member'));
     assert.equal(new Set(kinds.map(({ affects }) => affects)).size, kinds.length);
-  }
-});
-
-it('a row tests failover if the leader is sick, and its process or links have trouble', () => {
-  const cases: [Scenario['sick'], (keyof typeof TROUBLES)[], boolean][] = [
-    ['leader', ['pause'], true],
-    ['leader', ['lossyLink'], true],
-    ['leader', ['fullDisk', 'firewall'], true],
-    ['leader', ['fullDisk'], false],
-    ['leader', ['frozenDisk', 'purge'], false],
-    ['follower', ['pause', 'firewall'], false],
-  ];
-  for (const [sick, names, expected] of cases) {
-    const troubles = names.map((name) => ({ name, level: 1 }));
-    assert.equal(isFailover({ row: 1, workload: 'light', troubles, sick }), expected, `${names}`);
   }
 });

@@ -84,15 +84,6 @@ export function drawScenarios(seed: number, count: number): Scenario[] {
   });
 }
 
-/**
- * Whether the scenario tests how a lost leader is detected and replaced: the leader is sick, and a
- * trouble affects its process or its links. A leader with nothing but a sick disk can still speak.
- */
-export function isFailover({ sick, troubles }: Scenario): boolean {
-  const affected = troubles.map(({ name }) => TROUBLES[name].affects);
-  return sick === 'leader' && (affected.includes('process') || affected.includes('links'));
-}
-
 export function describeScenario({ workload, troubles, sick }: Scenario): string {
   const parts = troubles.map(({ name, level }) => {
     const { scope, describe } = TROUBLES[name];

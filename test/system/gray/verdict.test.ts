@@ -5,12 +5,13 @@ import { it } from 'node:test';
 import type { Noticed } from './clients.ts';
 import type { Observation } from './observation.ts';
 import { ROLES } from './testbed.ts';
-import { differences, doesRowDiffer, exitStatusOf, hasRefusals } from './verdict.ts';
+import { differences, doesRowDiffer, exitStatusOf } from './verdict.ts';
 
 const QUIET: Noticed = {
   errors: {},
   disconnections: 0,
   expiries: 0,
+  short: { disconnections: 0, expiries: 0 },
   stallMs: 0,
   hasExited: false,
   requestsPerSecond: 30,
@@ -29,7 +30,7 @@ function observation(leader: Partial<Noticed>, follower: Partial<Noticed> = {}):
   return { members, evidence: [], clientLagMs: 0 };
 }
 
-it('Zabra differs only where the clients of healthy members fare worse', () => {
+it('Zabra differs only where the clients of a running member fare worse', () => {
   const cases: [zabra: Partial<Noticed>, apache: Partial<Noticed>, expected: string[]][] = [
     [{ errors: { SYSTEMERROR: 1 } }, {}, ['errors']],
     [{ errors: { SYSTEMERROR: 1, CONNECTIONLOSS: 1 } }, { errors: { CONNECTIONLOSS: 2 } }, []],
@@ -41,14 +42,26 @@ it('Zabra differs only where the clients of healthy members fare worse', () => {
   ];
   for (const [zabra, apache, expected] of cases) {
     assert.deepEqual(differences(observation(zabra), observation(apache)), expected);
-    assert.deepEqual(differences(observation({}, zabra), observation({}, apache)), []);
+    const sick = [observation({}, zabra), observation({}, apache)] as const;
+    assert.deepEqual(
+      differences(...sick),
+      expected.map((name) => `${name} on the sick member`),
+    );
+    assert.deepEqual(differences(...sick, true), []);
   }
 });
 
-it('only the refusals of healthy members count as refusals', () => {
-  assert.equal(hasRefusals(observation({ errors: { SYSTEMERROR: 1 } })), true);
-  assert.equal(hasRefusals(observation({ errors: { CONNECTIONLOSS: 1 } })), false);
-  assert.equal(hasRefusals(observation({}, { errors: { SYSTEMERROR: 1 } })), false);
+it('the sick member may lose short sessions, but only in a long stall', () => {
+  const lost = { errors: { CONNECTIONLOSS: 2 }, short: { disconnections: 2, expiries: 0 } };
+  const cases: [zabra: Partial<Noticed>, count: number][] = [
+    [{ ...lost, disconnections: 2, stallMs: 3400 }, 0],
+    [{ ...lost, disconnections: 2, stallMs: 3300 }, 2],
+    [{ ...lost, disconnections: 3, stallMs: 3400 }, 2],
+  ];
+  for (const [zabra, count] of cases) {
+    const found = differences(observation({}, zabra), observation({}, { stallMs: 4000 }));
+    assert.equal(found.length, count);
+  }
 });
 
 it('a row that differs is repeated until two runs agree', () => {
@@ -66,7 +79,6 @@ it('a row that differs is repeated until two runs agree', () => {
 
 it('the exit status names the gravest verdict', () => {
   assert.equal(exitStatusOf(['same']), 0);
-  assert.equal(exitStatusOf(['same', 'worseInFailover']), 3);
-  assert.equal(exitStatusOf(['worseInFailover', 'notMeasured']), 2);
-  assert.equal(exitStatusOf(['worseInFailover', 'notMeasured', 'worse']), 1);
+  assert.equal(exitStatusOf(['same', 'notMeasured']), 2);
+  assert.equal(exitStatusOf(['notMeasured', 'worse']), 1);
 });

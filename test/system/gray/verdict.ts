@@ -1,6 +1,6 @@
 /** The rules that compare Zabra with Apache, and that turn the rows into an exit status. */
 
-import type { Noticed } from './clients.ts';
+import { type Noticed, SHORT_SESSION_MS } from './clients.ts';
 import type { Observation } from './observation.ts';
 
 /** Zabra's longest stall may exceed the control's by this time plus this share of the control's. */
@@ -12,7 +12,7 @@ const RUNS_TO_DECIDE = 2;
 /** The error code of a write for which memory or disk has no room. */
 export const REFUSED = 'SYSTEMERROR';
 
-export const ExitStatus = { same: 0, worse: 1, notMeasured: 2, worseInFailover: 3 } as const;
+export const ExitStatus = { same: 0, worse: 1, notMeasured: 2 } as const;
 export type Verdict = keyof typeof ExitStatus;
 
 export function stallLimitMs(controlMs: number): number {
@@ -48,10 +48,21 @@ export function describeNoticed(members: readonly Noticed[]): string {
   ].join(', ');
 }
 
-/** The figures in which the clients of Zabra's healthy members fared worse than Apache's. */
-export function differences(zabra: Observation, apache: Observation): string[] {
-  const healthyOf = ({ members }: Observation) => totalOf(members.filter((one) => one.isHealthy));
-  const [own, control] = [healthyOf(zabra), healthyOf(apache)];
+/**
+ * The figures in which Zabra's clients fared worse than Apache's. Those of the sick member count
+ * too, unless it `wasStopped`, or Apache's has exited.
+ */
+export function differences(zabra: Observation, apache: Observation, wasStopped = false): string[] {
+  const of = ({ members }: Observation, isHealthy: boolean) =>
+    members.filter((one) => one.isHealthy === isHealthy);
+  const ofHealthy = worseFigures(of(zabra, true), of(apache, true));
+  if (wasStopped || of(apache, false).some(({ hasExited }) => hasExited)) return ofHealthy;
+  const ofSick = worseFigures(of(zabra, false).map(withoutShortSessions), of(apache, false));
+  return [...ofHealthy, ...ofSick.map((name) => `${name} on the sick member`)];
+}
+
+function worseFigures(zabra: readonly Noticed[], apache: readonly Noticed[]): string[] {
+  const [own, control] = [totalOf(zabra), totalOf(apache)];
   const counts = ['errors', 'disconnections', 'expiries', 'exits'] as const;
   return [
     ...counts.filter((name) => own[name] > control[name]),
@@ -59,9 +70,17 @@ export function differences(zabra: Observation, apache: Observation): string[] {
   ];
 }
 
-/** A write that a healthy member refuses is never explained by the loss of a leader. */
-export function hasRefusals({ members }: Observation): boolean {
-  return members.some(({ isHealthy, errors }) => isHealthy && REFUSED in errors);
+/** Guarantee 2 does not cover a session in a stall of a third of its timeout. */
+function withoutShortSessions(noticed: Noticed): Noticed {
+  const { short, stallMs, disconnections, expiries, errors } = noticed;
+  if (short.disconnections === 0 || stallMs < SHORT_SESSION_MS / 3) return noticed;
+  const refusals = errors[REFUSED] ?? 0;
+  return {
+    ...noticed,
+    errors: disconnections > short.disconnections ? errors : { [REFUSED]: refusals },
+    disconnections: disconnections - short.disconnections,
+    expiries: expiries - short.expiries,
+  };
 }
 
 /** Whether a row differs, given whether each of its runs did; null if it needs another run. */
@@ -72,8 +91,6 @@ export function doesRowDiffer(runs: readonly boolean[]): boolean | null {
 }
 
 export function exitStatusOf(verdicts: readonly Verdict[]): number {
-  const gravest = (['worse', 'notMeasured', 'worseInFailover'] as const).find((verdict) =>
-    verdicts.includes(verdict),
-  );
+  const gravest = (['worse', 'notMeasured'] as const).find((verdict) => verdicts.includes(verdict));
   return ExitStatus[gravest ?? 'same'];
 }

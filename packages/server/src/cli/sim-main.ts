@@ -122,7 +122,8 @@ function describeEpisodes(total: TimingResult['counts']): string[] {
   return [
     `  stalls        ${total.stall} (and ${total.slowLinks} slow links)`,
     `  lost members  ${total.lostLeader} leaders, ${total.lostLearner} learners`,
-    `  resets        ${total.reset}`,
+    `  old leaders   ${total.absentLeader} came back, ${total.reconfigureLeader} were reconfigured`,
+    `  resets        ${total.reset + total.brokenLinks}`,
     `  planned stops ${total.stop}`,
   ];
 }

@@ -210,7 +210,7 @@ function peerConfig(
     leaderServes: values.get('leaderServes'),
     electionConnectTimeoutMs: values.get('cnxTimeout'),
     failureDetectionMs: values.get('zabra.failureDetectionMs'),
-    keepClientsMs: values.get('zabra.keepClientsMs'),
+    keepClientsMs: values.get('zabra.keepClientsMs') ?? Number.POSITIVE_INFINITY,
     followersCommit: values.get('zabra.followerCommit'),
     zxidsPerEpoch: values.get('zabra.zxidsPerEpoch') || COUNTER_MAX - 1,
     electionBindRetries: values.get('electionPortBindRetry') || Infinity,

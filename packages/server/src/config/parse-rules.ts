@@ -160,8 +160,11 @@ export function oneOf<const W extends string>(words: readonly W[], fallback: W):
 }
 
 /** A decimal number of at least `min`, or 0. */
-export function zeroOrFrom(min: number, fallback: number): Rule<number> {
-  return strict('!', fallback, `0 or a number of at least ${min}`, (text) => {
+export function zeroOrFrom<Fallback extends number | null>(
+  min: number,
+  fallback: Fallback,
+): Rule<number | Fallback> {
+  return strict<number | Fallback>('!', fallback, `0 or a number of at least ${min}`, (text) => {
     const value = /^[0-9]{1,9}$/.test(text) ? Number(text) : Number.NaN;
     return value === 0 || value >= min ? value : undefined;
   });

@@ -157,7 +157,7 @@ const ROWS = {
   'zabra.scrubBytesPerSecond': key(byteSize(MIB / 2, 65_536)),
   'zabra.alone': key(strictBool(false)),
   'zabra.failureDetectionMs': key(zeroOrFrom(200, 1500)),
-  'zabra.keepClientsMs': key(zeroOrFrom(100, 1000)),
+  'zabra.keepClientsMs': key(zeroOrFrom(100, null)),
   'zabra.followerCommit': key(strictBool(true)),
   'zabra.zxidsPerEpoch': key(zeroOrFrom(1000, 0)),
   'zabra.keeperExtensions': key(strictBool(false)),

@@ -57,7 +57,7 @@ const DEFAULTS: Partial<PeerConfig> = {
   observerMasterBytesMax: 33_554_432,
   electionConnectTimeoutMs: 5000,
   failureDetectionMs: 1500,
-  keepClientsMs: 1000,
+  keepClientsMs: Number.POSITIVE_INFINITY,
   zxidsPerEpoch: 4_294_967_294,
   followersCommit: true,
   clientAddress: { host: '0.0.0.0', port: 2181 },

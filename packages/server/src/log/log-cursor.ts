@@ -10,7 +10,14 @@
  * The cursor therefore relies only on data that was completely written before the read began.
  */
 
-import { counterOf, epochOf, TXN_HEADER_BYTES, ZXID_NONE, zxidToHex } from '@zabra/protocol';
+import {
+  copyInto,
+  counterOf,
+  epochOf,
+  TXN_HEADER_BYTES,
+  ZXID_NONE,
+  zxidToHex,
+} from '@zabra/protocol';
 import { whyDiscontinuous } from './continuity.ts';
 import type { DiskPort } from './disk-port.ts';
 import { damageOf, zxidOfPayload } from './log-entry.ts';
@@ -80,6 +87,10 @@ export class LogCursor {
   failure = '';
   /** The match point: the header of the starting zxid's transaction, if the log contains it. */
   matchPoint: Uint8Array | null = null;
+  /** If the log lacks the starting zxid, the last one before it; otherwise ZXID_NONE. */
+  forkZxid = ZXID_NONE;
+  /** The header of the last entry that the search has passed. */
+  readonly #passed = new Uint8Array(TXN_HEADER_BYTES);
   /** The entry that `next` last reached. Its bytes are valid until the next call. */
   zxid = ZXID_NONE;
   buffer: Uint8Array;
@@ -117,6 +128,12 @@ export class LogCursor {
     if (zxid > this.#owner.syncedZxid) return false;
     this.#isStale = true;
     return true;
+  }
+
+  /** Continues after `forkZxid`, which becomes the match point. */
+  acceptFork(): void {
+    this.state = 'found';
+    this.matchPoint = this.#passed;
   }
 
   /** Advances to the next entry. Returns false if it is not read yet or absent; see `state`. */
@@ -222,8 +239,7 @@ export class LogCursor {
     this.end = start + length;
     if (this.state !== 'searching') return true;
     if (zxid > this.#afterZxid) this.#onFirst(last);
-    else if (zxid === this.#afterZxid)
-      this.matchPoint = this.buffer.slice(start, start + TXN_HEADER_BYTES);
+    else copyInto(this.#passed, 0, this.buffer, start, start + TXN_HEADER_BYTES);
     return false;
   }
 
@@ -238,6 +254,8 @@ export class LogCursor {
   #onFirst(before: number): void {
     this.state = this.#isMatchPoint(before) ? 'found' : 'absent';
     this.#isFirstHeld = true;
+    if (before === this.#afterZxid) this.matchPoint = this.#passed;
+    else if (this.state === 'absent') this.forkZxid = before;
   }
 
   #isMatchPoint(before: number): boolean {

@@ -20,7 +20,7 @@ import {
   type StorageFailure,
   type TreeDigest,
 } from './storage-types.ts';
-import { surveyDirectories } from './survey.ts';
+import { listSegments, surveyDirectories } from './survey.ts';
 import { mayTruncate, Truncation } from './truncation.ts';
 import type { LogPosition } from './txn-log.ts';
 
@@ -264,9 +264,15 @@ export class StorageWork {
     const result = truncation.step(bytesMax);
     if (result === 'more' || result === 'wait') return result === 'more';
     this.#truncation = null;
-    this.#parts.txnLog.isClosed = false;
-    // The in-memory state is ahead of the disk until the caller has run recovery.
-    this.#quietZxid = this.#parts.txnLog.lastLoggedZxid;
+    const { txnLog, port } = this.#parts;
+    txnLog.isClosed = false;
+    if (result === 'done') {
+      txnLog.reset(truncation.lastZxid, listSegments(port.reader).at(-1)?.zxid ?? ZXID_NONE);
+      this.snapshotZxid = truncation.baseZxid;
+      this.#purger.forget();
+    }
+    // The in-memory state may be ahead of the disk until the caller has run recovery.
+    this.#quietZxid = txnLog.lastLoggedZxid;
     this.#goOn();
     this.#parts.options.listener.onTruncated(result === 'done');
     return false;

@@ -303,7 +303,10 @@ export class Storage {
     });
   }
 
-  /** Handles TRUNC. After `started`, nothing may be appended until `listener.onTruncated`. */
+  /**
+   * Handles TRUNC. After `started`, nothing may be appended until `listener.onTruncated`. If the
+   * state in memory has a later transaction, the caller must then `recover`.
+   */
   truncate(zxid: number): 'started' | 'impossible' {
     assert(
       this.#sink === null && !this.#work.isTruncating,

@@ -43,6 +43,16 @@ export class Truncation {
     this.#bases = this.#survey.snapshots.filter((file) => file.zxid <= zxid);
   }
 
+  /** Once it is done, the last zxid in the files. */
+  get lastZxid(): number {
+    return this.#replay?.lastZxid ?? ZXID_NONE;
+  }
+
+  /** Once it is done, the zxid of the snapshot from which the server would recover. */
+  get baseZxid(): number {
+    return this.#base?.zxid ?? ZXID_NONE;
+  }
+
   step(bytesMax: number): TruncationStep {
     if (this.#isDone) return 'done';
     if (this.#isCutting) return 'wait';

@@ -72,7 +72,7 @@ export function configOf(changes: Partial<PeerConfig> = {}): PeerConfig {
     readOnlyAfterMs: -1,
     electionConnectTimeoutMs: 5000,
     failureDetectionMs: 0,
-    keepClientsMs: 1000,
+    keepClientsMs: Number.POSITIVE_INFINITY,
     zxidsPerEpoch: 1_000_000,
     followersCommit: true,
     electionBindRetries: 3,

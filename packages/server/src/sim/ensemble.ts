@@ -59,6 +59,7 @@ export class SimEnsemble {
     }
     net.onSent = (from, bytes) => this.#onSent(from, bytes);
     net.onRead = (at, bytes) => this.checkers.clientWire.onRead(at, bytes);
+    net.onClosing = (at) => this.checkers.clientWire.onClosing(at);
   }
 
   /** The status of each running server, in sid order. */

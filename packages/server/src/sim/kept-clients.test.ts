@@ -1,6 +1,6 @@
 /**
- * Clients of the surviving members stay connected when the leader is lost (ADR 40), unless their
- * server cannot be sure of a result. The checkers verify replies, order and watches throughout.
+ * Clients stay connected when their member loses its leader or its role (ADR 55), unless the member
+ * cannot be sure of a result. The checkers verify replies, order and watches throughout.
  */
 
 import assert from 'node:assert/strict';
@@ -13,8 +13,10 @@ import {
 } from '@zabra/client/session';
 import { ErrorCode, errorName, utf8Decode } from '@zabra/protocol';
 import { createRequest, Drill, setRequest } from './drill.test-kit.ts';
+import { sayWord } from './operator.ts';
 import { closingPlan, crashingPlan } from './quiet-plan.test-kit.ts';
 import { simulate } from './simulation.ts';
+import { CLIENT_PORT, OBSERVER_MASTER_PORT, QUORUM_PORT, sidOf } from './world/member-config.ts';
 import type { Plan } from './world/plan.ts';
 
 const OK = errorName(ErrorCode.OK);
@@ -150,7 +152,7 @@ describe('a write in flight', () => {
     assert.equal(utf8Decode(data, 0, data.length), 'first');
   });
 
-  it('is not answered from a log that the new leader replaces', () => {
+  it('is submitted again if the new leader truncates it from the log', () => {
     const drill = started({ voterCount: 5 });
     const { client, answers } = connect(drill, [1], '/a', PATIENT);
     for (const sid of [2, 3, 4]) {
@@ -165,8 +167,42 @@ describe('a write in flight', () => {
     drill.heal();
     drill.settle();
     drill.run(500);
-    assert.deepEqual(answers, [LOST]);
-    assert.equal(drill.read(1, '/b'), null);
+    assert.deepEqual(answers, [OK]);
+    assert.ok(drill.hasSaid(1, 'Truncating log'));
+    assert.equal(drill.read(1, '/b'), 'x');
+  });
+
+  it('is answered once if the same leader still has it outstanding', () => {
+    const drill = started();
+    const { client, answers } = connect(drill, [1], '/a', PATIENT);
+    for (const sid of [1, 2, 3]) drill.setSyncTime(sid, 100);
+    client.submit(createRequest('/b', 'x'));
+    drill.run(5);
+    for (const link of drill.net.connections) {
+      if (link.acceptor.port === QUORUM_PORT && sidOf(link.dialler.host) === 1) link.cut(0, 0);
+    }
+    drill.run(2000);
+    assert.deepEqual([answers, drill.leader()], [[OK], 3]);
+  });
+
+  it('takes effect once if the previous observer master forwards it late', () => {
+    const drill = started({ observerCount: 1, hasObserverMasters: true, syncLimitTicks: 20 });
+    const { client, answers } = connect(drill, [4], '/a', PATIENT);
+    const link = [...drill.net.connections].find(
+      ({ acceptor }) => acceptor.port === OBSERVER_MASTER_PORT,
+    );
+    const master = sidOf(link?.acceptor.host ?? '');
+    block(drill, master, 3);
+    client.submit(createRequest('/b', 'x'));
+    drill.run(20);
+    for (const sid of [master, 4]) block(drill, sid, 4 + master - sid);
+    link?.cut(0, 0);
+    drill.waitFor('the reply', () => answers.length === 1);
+    drill.heal();
+    drill.run(1000);
+    client.submit(setRequest('/b', 'y'));
+    drill.run(100);
+    assert.deepEqual(answers, [OK, OK]);
   });
 
   it('is dropped if its session has moved and only the lost leader knew', () => {
@@ -194,14 +230,71 @@ describe('a write in flight', () => {
   });
 });
 
-describe('a member that finds no leader disconnects its clients', () => {
-  const rows: readonly [when: string, sessionTimeoutMs: number, afterMs: number][] = [
-    ['after zabra.keepClientsMs', 10_000, 1000],
-    ['after two thirds of a short session timeout', 1200, 750],
-  ];
-  for (const [when, sessionTimeoutMs, afterMs] of rows) {
+describe('a deposed leader keeps its clients, and submits their truncated writes again', () => {
+  const rows: Record<string, { plan?: Partial<Plan>; isNewEpoch?: true; writeCount: number }> = {
+    'if the new leader has written nothing': { writeCount: 0 },
+    'if the new leader has the history in memory': { writeCount: 3 },
+    'if that history is only in the log files': {
+      plan: { commitLogCount: 2, snapshotSizeFactor: 0.33 },
+      writeCount: 10,
+    },
+    'if it had committed nothing in its epoch': { isNewEpoch: true, writeCount: 3 },
+  };
+  for (const [when, { plan, isNewEpoch, writeCount }] of Object.entries(rows)) {
     it(when, () => {
-      const drill = started();
+      const drill = started({ syncLimitTicks: 10, ...plan });
+      const sid = isNewEpoch ? 2 : 3;
+      const { client, answers } = connect(drill, [sid], '/a', PATIENT);
+      if (isNewEpoch) {
+        sayWord(drill.net, drill.server(sid).host, CLIENT_PORT, 'rqld');
+        drill.run(500);
+      }
+      assert.equal(drill.leader(), sid);
+      drill.forget();
+      drill.isolate(sid);
+      for (const path of ['/b', '/b/c', '/b/c/d']) client.submit(createRequest(path, 'x'));
+      drill.run(1000);
+      assert.ok(writeCount === 0 || drill.write(1, writeCount, '/other'));
+      drill.heal();
+      drill.waitFor('the replies', () => answers.length === 3);
+      assert.deepEqual(answers, [OK, OK, OK]);
+      assert.ok(drill.hasSaid(sid, 'Truncating log'));
+      assert.ok(!drill.hasSaid(sid, 'Recovered to'), 'it does not load its tree again');
+    });
+  }
+
+  it('unless a client has moved to the new leader meanwhile', () => {
+    const drill = started({ syncLimitTicks: 10 });
+    const { client } = connect(drill, [3], '/a', PATIENT);
+    drill.isolate(3);
+    client.submit(createRequest('/late', 'x'));
+    drill.run(1000);
+    const { credentials } = client;
+    drill.net.block(CLIENT_HOST, drill.server(3).host);
+    client.crash(true);
+    const seen: number[] = [];
+    const moved = drill.client([2], ({ code }) => seen.push(code), { ...PATIENT, credentials });
+    moved.submit(new GetDataRequest('/late'));
+    drill.waitFor('the read', () => seen.length === 1);
+    drill.heal();
+    drill.settle();
+    drill.run(500);
+    moved.submit(createRequest('/late', 'y'));
+    drill.run(100);
+    assert.deepEqual(seen, [ErrorCode.NONODE, ErrorCode.OK]);
+  });
+});
+
+describe('a member that finds no leader disconnects its clients', () => {
+  const rows: readonly [when: string, Partial<Plan>, sessionTimeoutMs: number, afterMs: number][] =
+    [
+      ['after syncLimit', { syncLimitTicks: 5 }, 10_000, 2500],
+      ['after zabra.keepClientsMs', { settings: { keepClientsMs: 1000 } }, 10_000, 1000],
+      ['after two thirds of a short session timeout', {}, 1200, 750],
+    ];
+  for (const [when, plan, sessionTimeoutMs, afterMs] of rows) {
+    it(when, () => {
+      const drill = started(plan);
       const { client, answers } = connect(drill, [1], '/a', { sessionTimeoutMs });
       for (const sid of [3, 2]) drill.server(sid).kill();
       drill.run(10);
@@ -222,11 +315,12 @@ describe('a member that finds no leader disconnects its clients', () => {
     assert.deepEqual(answers, [LOST]);
   });
 
-  it('immediately if another member behaves like Apache', () => {
+  it('if the next leader behaves like Apache', () => {
     const drill = started({ undeclared: [2] });
     const { client, answers } = connect(drill, [1], '/a', PATIENT);
-    client.submit(setRequest('/a', 'x'));
     drill.server(3).kill();
+    client.submit(setRequest('/a', 'x'));
+    drill.waitFor('another leader', () => drill.leader() === 2);
     drill.run(20);
     assert.deepEqual(answers, [LOST]);
   });

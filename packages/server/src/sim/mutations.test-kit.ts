@@ -208,18 +208,26 @@ export const MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: 'A write that the new leader already has is not submitted again',
-    file: 'peer/clients/kept-clients.js',
-    find: 'epochOf(proposal.zxid) === this.keptEpoch',
-    replace: 'false',
+    file: 'peer/clients/in-flight.js',
+    find: 'epochOf(proposal.zxid) !== this.#epoch',
+    replace: 'true',
     property: /^A request takes effect at most once|^Write results match the log/,
     seeds: SEEDS_QUICK,
     plan: 'crashingPlan',
   },
   {
+    rule: 'A member that rejoins the same leader catches up before it submits a write again',
+    file: 'peer/learner/learning.js',
+    find: 'kept.isRejoining(this.upstream)',
+    replace: 'false',
+    property: /^A request takes effect at most once/,
+    seeds: SEEDS_QUICK,
+  },
+  {
     rule: 'A member does not answer client pings during an election',
     file: 'peer/clients/clients.js',
     find: 'this.stats.bytesReceived += end - start;',
-    replace: `if (connection.awaitsLeader && end - start === 12) {
+    replace: `if (this.kept.isKeeping && end - start === 12) {
       connection.bytes.reset();
       connection.awaitsLeader = false;
       return connection.reply(-2, 0, 0);

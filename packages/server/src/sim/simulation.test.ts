@@ -60,8 +60,8 @@ describe('simulate', () => {
     };
     const drawn = drawPlan(new Prng(59_555_226_781).fork());
     const plan = { ...drawn, workload: { ...drawn.workload, operationsPerSecond: 20 } };
-    assert.equal(simulate(12, { onLine }, plan).failure, null);
-    assert.deepEqual(helped, ['2']);
+    assert.equal(simulate(125, { onLine }, plan).failure, null);
+    assert.deepEqual(helped, ['1']);
   });
 
   it('assigns no second history id if a leader did not propagate the first (seed 1660)', () => {
@@ -107,9 +107,12 @@ describe('simulate', () => {
   it('lets a member whose log holds only a session yield to one with data', () => {
     let hasYielded = false;
     const onLine = (_atUs: number, where: string, what: string): void => {
-      hasYielded ||= where === 'server 3' && what.includes('Preferring server');
+      hasYielded ||= where === 'server 5' && what.includes('Preferring server');
     };
-    assert.equal(simulate(227_772_876_788, { onLine }).failure, null);
+    assert.equal(
+      simulate(33, { onLine }, drawPlan(new Prng(227_772_876_788).fork())).failure,
+      null,
+    );
     assert.ok(hasYielded);
   });
 

@@ -29,7 +29,8 @@
  *     master asks the leader. An older one would copy the master's tree, which may be wrong.
  * 12. An observer acknowledges what it has stored, which limits what it is sent
  *     (`leader/send-window.ts`). Also, a follower sends HEADROOM before it acknowledges NEWLEADER,
- *     and may ask in it for a transaction (ADR 53).
+ *     and may ask in it for a transaction (ADR 53). The leader logs every reconnection of a
+ *     client, and a learner that keeps clients says in ACKEPOCH how far it has applied (ADR 55).
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';
@@ -50,7 +51,6 @@ export const Since = {
   MATCH_POINT: 4,
   DIGEST_CHECK: 5,
   HEADROOM: 6,
-  MOVE_RECORDS: 7,
   RANGES: 8,
   RESTORE: 9,
   LEASES: 10,
@@ -58,6 +58,8 @@ export const Since = {
   MASTER_DIGEST: 11,
   OBSERVER_ACKS: 12,
   EARLY_HEADROOM: 12,
+  ALL_MOVES: 12,
+  APPLIED_ZXID: 12,
 } as const;
 
 const DECLARATION_BYTES = 8;

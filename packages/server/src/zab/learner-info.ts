@@ -13,9 +13,12 @@ import {
   writeAckEpochData,
   writeLeaderInfoData,
   writeLearnerInfo,
+  ZXID_NONE,
 } from '@zabra/protocol';
 import { declare, readDeclaration, Since, ZABRA_VERSION } from './declaration.ts';
 import { type Packet, readData } from './packet.ts';
+
+const ZXID_BYTES = 8;
 
 export interface LearnerDeclaration {
   /** SID_NONE when the learner gave none (anonymous observer). */
@@ -68,9 +71,18 @@ export function decodeLeaderInfo(packet: Packet): LeaderDeclaration {
   return { version, historyId: version >= Since.TOLD_HISTORY ? r.number() : 0 };
 }
 
-/** ACKEPOCH's data: the learner's current epoch, or -1 when it has promised this epoch before. */
-export function encodeEpoch(epoch: number): Uint8Array {
-  const w = new JuteWriter(4);
+/**
+ * ACKEPOCH's data: the learner's current epoch, or -1 when it has promised this epoch before. A
+ * learner that keeps clients appends `LearnerHost.appliedZxid`.
+ */
+export function encodeEpoch(epoch: number, appliedZxid: number = ZXID_NONE): Uint8Array {
+  const w = new JuteWriter(12);
   writeAckEpochData(w, epoch);
+  if (appliedZxid !== ZXID_NONE) w.zxid(appliedZxid);
   return w.toBytes();
+}
+
+/** Reads what follows the epoch in ACKEPOCH. */
+export function readAppliedZxid(r: JuteReader): number {
+  return r.remaining() >= ZXID_BYTES ? Math.max(ZXID_NONE, r.zxid()) : ZXID_NONE;
 }

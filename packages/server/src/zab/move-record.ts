@@ -1,7 +1,6 @@
 /**
- * Defines the transaction that announces that a client has reconnected to another server (ADR 40).
- * If the client's previous server is a follower or observer, it learns from this transaction that
- * its connection to the client is stale.
+ * Defines the transaction that announces that a client has reconnected (ADR 55). The client's
+ * previous server learns from it that its connection to the client is stale.
  *
  * The announcement is an ordinary error transaction, so it changes no data and Apache ZooKeeper can
  * read it. It is recognized by the code SESSIONMOVED and an xid that no client request uses.

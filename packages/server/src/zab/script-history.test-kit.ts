@@ -15,9 +15,14 @@ export class ScriptHistory implements HistoryStream {
   start = 0;
   end = 0;
   reached = -1;
+  forkZxid = -1;
   syncedZxid = Number.POSITIVE_INFINITY;
   /** The zxids that have been read from the files and are available to `next`. */
   readonly read: number[] = [];
+
+  acceptFork(): void {
+    this.state = 'found';
+  }
 
   reach(zxid: number): boolean {
     this.reached = zxid;

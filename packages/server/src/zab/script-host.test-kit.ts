@@ -326,6 +326,7 @@ export class ScriptLeaderHost extends ScriptHost implements LeaderHost {
     learner: { sid: number },
     hi: number,
     lo: number,
+    _zxid: number,
     answer: (isItsOwn: boolean) => void,
   ): void {
     this.deeds.push(`kept by ${learner.sid}: ${hi}.${lo}`);
@@ -392,6 +393,12 @@ export class ScriptLearnerHost extends ScriptHost implements LearnerHost {
 
   inform(proposal: Proposal, leaderSid: number): void {
     this.informed.push([proposal.zxid, leaderSid]);
+  }
+
+  appliedZxid = -1;
+
+  applyLogged(): void {
+    // The scripted state always equals the log.
   }
 
   truncate(zxid: number): void {

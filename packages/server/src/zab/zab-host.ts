@@ -212,6 +212,12 @@ export interface HistoryStream extends Proposal {
   readonly failure: string;
   /** The match point: the header of the learner's last transaction, if the files contain it. */
   readonly matchPoint: Uint8Array | null;
+  /**
+   * If the files lack the learner's last zxid, the last one before it. Otherwise ZXID_NONE.
+   */
+  readonly forkZxid: number;
+  /** Continues after `forkZxid`, which becomes the match point. */
+  acceptFork(): void;
   /** Lets the stream read up to `zxid`. Returns false if the files do not reach it yet. */
   reach(zxid: number): boolean;
   /**
@@ -240,7 +246,7 @@ export interface LeaderHost extends ZabHost {
    * Searches the log files for the transactions after `afterZxid`. Returns null if they may not be
    * used. `untilZxid` is the start of the history in memory.
    */
-  openHistory(afterZxid: number, untilZxid: number): HistoryStream | null;
+  openHistory(afterZxid: number, untilZxid: number, isPreferred: boolean): HistoryStream | null;
   /**
    * Reads this epoch's transactions after `afterZxid` from the log files, in pieces of at most
    * `readBytesMax`. Returns null until the first one is synced. The stream is `absent` once a purge
@@ -271,14 +277,15 @@ export interface LeaderHost extends ZabHost {
     answer: (valid: boolean) => void,
   ): void;
   /**
-   * A learner has kept this session's client across a leadership transfer. It owns the session
-   * unless another server has claimed it in this term. `answer` is called, now or later, with the
-   * result.
+   * A learner has kept this session's client between two roles. It owns the session unless the
+   * client has reconnected after `zxid` or, for ZXID_NONE, another server has claimed it in this
+   * term. `answer` is called, now or later, with the result.
    */
   onKeptSession(
     learner: LearnerOwner,
     sessionHi: number,
     sessionLo: number,
+    zxid: number,
     answer: (isItsOwn: boolean) => void,
   ): void;
   /**
@@ -354,10 +361,17 @@ export interface LearnerHost extends ZabHost {
   /** Dials the leader's quorum port; `onDialed` or `onLinkClosed` of the role follows. */
   dial(address: HostPort): PacketLink;
   /**
+   * If the host keeps clients, the zxid of its state, below which a truncation would disconnect
+   * them as a snapshot does. Otherwise ZXID_NONE.
+   */
+  readonly appliedZxid: number;
+  /** Applies what the previous role logged but did not commit, up to `zxid`. */
+  applyLogged(zxid: number): void;
+  /**
    * Handles TRUNC: truncates the log after `zxid`, drops later snapshots, reloads the state from
-   * disk, and calls `onTruncated(true)`. `lastLoggedZxid` and `lastProcessedZxid` then equal
-   * `zxid`. If `zxid` is not in our history, changes nothing and calls `onTruncated(false)`. The
-   * link is paused meanwhile.
+   * disk if it is ahead, and calls `onTruncated(true)`. `lastLoggedZxid` and `lastProcessedZxid`
+   * then equal `zxid`. If `zxid` is not in our history, changes nothing and calls
+   * `onTruncated(false)`. The link is paused meanwhile.
    */
   truncate(zxid: number): void;
   /**

@@ -96,7 +96,7 @@ export interface PeerConfig {
   readonly electionConnectTimeoutMs: number;
   /** Zabra members detect a silent Zabra peer within this time; 0 falls back to syncLimit. */
   readonly failureDetectionMs: number;
-  /** How long a learner keeps its clients after it has lost its leader; 0 closes them at once. */
+  /** A further limit on how long clients wait for a leader; usually Infinity. */
   readonly keepClientsMs: number;
   /** As the leader, let followers commit before this server does (ADR 50). */
   readonly followersCommit: boolean;

@@ -400,7 +400,7 @@ export class PendingRequest implements OpRequest {
   closes = false;
   /** The session was local when the write arrived. */
   isOfLocalSession = false;
-  /** Its position among the writes and syncs that a learner has forwarded. */
+  /** Its position among the writes and syncs that this server has submitted. */
   place = 0;
 
   constructor(

@@ -26,7 +26,7 @@ import type { WriteSequencer } from './write-sequencer.ts';
 /** Answers a four-letter word, given the bytes after it; null for an unknown word. */
 export type AnswerWord = (word: string, tail: Uint8Array) => WordAnswer | null;
 
-const NO_LEADER = 'no leader was established within zabra.keepClientsMs';
+const NO_LEADER = 'this server has had no leader for syncLimit, or for zabra.keepClientsMs';
 
 export class Clients implements ConnectionOwner {
   readonly ready: ServerContext['ready'];
@@ -155,7 +155,8 @@ export class Clients implements ConnectionOwner {
     if (connection.state === 'open') scheduler.beforeInput(connection, end - start);
     reader.push(buffer, start, end);
     // Its requests wait, but any input shows that the client is alive.
-    if (connection.wait >= Wait.UNREAD) this.#keepAlive(connection);
+    const { wait } = connection;
+    if (wait >= Wait.UNREAD || wait === Wait.LEADER) this.#keepAlive(connection);
     const isPart = reader.bytesHeld > 0 && !reader.paused;
     if (!isPart || this.requests.admits(connection, reader.bytesHeld))
       scheduler.afterInput(connection);
@@ -255,9 +256,9 @@ export class Clients implements ConnectionOwner {
   /** Closes all connections when a role ends. Replies already written may still be sent. */
   closeAll(reason: string, isGraceful = false): void {
     this.requests.order = null;
-    this.kept.dissolve(reason);
     this.requests.forgetAll();
     this.#connections.closeAll(reason, isGraceful);
+    this.kept.dissolve();
   }
 
   /** Runs timers and deferred reads. Called once per turn, before output is sent. */

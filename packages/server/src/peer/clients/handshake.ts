@@ -143,10 +143,15 @@ export class Handshake implements SessionOpener {
   /** Called every turn. Resumes waiting clients once a role serves or their wait times out. */
   tick(): void {
     if (this.#renewals.tick(this.#server.nowMs())) this.#server.ready.wantsTurn = true;
-    const { isHeld, isFinal } = this.#scheduler;
-    if (this.#waiting.count === 0 || (isHeld && !isFinal)) return;
-    if (this.#requests.order === null && this.#server.nowMs() < this.#waitUntilMs) return;
+    if (this.#waiting.count === 0 || this.#isWorthWaiting) return;
     this.#waiting.release((who, request) => this.#start(who, request));
+  }
+
+  /** Whether this server is about to serve. If not, a client should try another one. */
+  get #isWorthWaiting(): boolean {
+    const { isHeld, isFinal } = this.#scheduler;
+    if (isFinal) return false;
+    return this.#requests.order === null ? this.#server.nowMs() < this.#waitUntilMs : isHeld;
   }
 
   /** Called when the createSession transaction of a waiting connection has been applied. */
@@ -215,8 +220,7 @@ export class Handshake implements SessionOpener {
 
   /** Returns true if the client must wait until this server is serving again. */
   #letsWait(connection: ClientConnection, request: ConnectRequest): boolean {
-    const { isHeld, isFinal } = this.#scheduler;
-    if (isFinal || (!isHeld && this.#server.nowMs() >= this.#waitUntilMs)) return false;
+    if (!this.#isWorthWaiting) return false;
     this.#pause(connection);
     this.#waiting.add(connection, request);
     return true;

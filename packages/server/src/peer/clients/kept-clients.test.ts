@@ -28,7 +28,13 @@ const OUR_LEADER = written((w) => {
   declare(w);
 });
 
-const KEPT = `${packetName(OwnPacket.KEPT_SESSION)} ffffffffffffffff`;
+/** That of a leader that logs only some reconnections. */
+const OLDER_LEADER = written((w) => {
+  w.int(0x10000);
+  declare(w, Since.ALL_MOVES - 1);
+});
+
+const KEPT = packetName(OwnPacket.KEPT_SESSION);
 
 interface Scene {
   readonly fixture: FollowerFixture;
@@ -37,8 +43,8 @@ interface Scene {
 }
 
 /** A follower whose leader hands over to itself while a client watches /late and writes /mine. */
-function handOver(): Scene {
-  const fixture = new FollowerFixture({}, OUR_LEADER);
+function handOver(leader = OUR_LEADER): Scene {
+  const fixture = new FollowerFixture({}, leader);
   const { client, session } = fixture.client();
   client.request(1, OpCode.exists, (w) => {
     w.string('/late');
@@ -139,15 +145,19 @@ describe('a client that stays connected during a leadership transfer', () => {
       const scene = handOver();
       const history = new History(2);
       const link = comeLate(scene, history, history.create('/late'));
-      assert.ok(link.heard().includes(KEPT));
+      assert.ok(link.heard().includes(`${KEPT} 200000001`));
       sayValid(link, scene, isOurs);
       assert.equal(scene.client.closed, isOurs ? '' : 'cut');
     }
   });
 
-  it('is closed by a second leadership transfer before its session is revalidated', () => {
-    for (const isKnown of [true, false]) {
-      const scene = handOver();
+  it('from an older leader is closed by a second transfer before its claim is answered', () => {
+    for (const [leader, isKnown, closed] of [
+      [OLDER_LEADER, true, ''],
+      [OLDER_LEADER, false, 'cut'],
+      [OUR_LEADER, false, ''],
+    ] as const) {
+      const scene = handOver(leader);
       const { fixture, client } = scene;
       const history = new History(2);
       const link = comeLate(scene, history, history.create('/late'));
@@ -155,12 +165,12 @@ describe('a client that stays connected during a leadership transfer', () => {
       const next = written((w) => w.number(2));
       link.say(OwnPacket.HAND_OVER, history.zxid, next);
       fixture.fixture.run();
-      assert.equal(client.closed, isKnown ? '' : 'cut');
+      assert.equal(client.closed, closed);
     }
   });
 
-  it('is closed if there was another leader in between', () => {
-    const scene = handOver();
+  it('from an older leader is closed if there was another leader in between', () => {
+    const scene = handOver(OLDER_LEADER);
     const { fixture, client } = scene;
     const link = follow(fixture.fixture, 3, OUR_LEADER);
     link.say(PacketType.DIFF, fixture.history.zxid);

@@ -1,26 +1,53 @@
 /**
- * Keeps client connections open while the leader changes, whereas Apache ZooKeeper closes them
- * (ADR 16, 22 and 40). The server stops reading from its clients until there is a new leader. It
- * then resubmits the requests that the old leader did not turn into transactions.
+ * Keeps client connections open between two roles, whereas Apache ZooKeeper closes them (ADR 55).
+ * The server stops reading from its clients until it has a leader again. It then claims their
+ * sessions, and resubmits the requests that did not become transactions.
  *
- * Two rules make this safe:
- * - A connection is closed if its client may have moved to another server. Otherwise, requests that
- *   the client has abandoned could still be executed.
- * - After a leader crashes, replies and watch events are held back until the new leader has
- *   committed the transactions that caused them, because the new leader might discard those
- *   transactions instead.
+ * Three rules make this safe:
+ * - The leases go on running (`session-leases.ts`), so no session expires while it is connected.
+ * - A connection is closed if its client has reconnected since. Otherwise, requests that the client
+ *   has abandoned could still be executed.
+ * - Replies and watch events are held back until a leader has committed the transactions that
+ *   caused them.
  */
 
-import { epochOf, OpCode } from '@zabra/protocol';
+import { OpCode, ZXID_NONE } from '@zabra/protocol';
+import { Since } from '../../zab/declaration.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnections } from './client-connections.ts';
+import { InFlight } from './in-flight.ts';
 import type { LocalSessions } from './local-sessions.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { RequestParts } from './request-parts.ts';
 import type { Requests } from './requests.ts';
 import type { SessionLeases } from './session-leases.ts';
-import type { InFlight, Unanswered, WriteSequencer } from './write-sequencer.ts';
+import type { Unanswered, WriteSequencer } from './write-sequencer.ts';
+
+/** How long a leadership transfer may take without counting as an outage. */
+export const TRANSFER_MS_MAX = 1000;
+
+/** The leader of a role, and how this server reached it. */
+export interface Upstream {
+  readonly epoch: number;
+  /** The version of the protocol that the leader offers; 0 for an Apache leader. */
+  readonly version: number;
+  /** Whether a follower relays between this server and the leader. */
+  readonly isRelayed: boolean;
+}
+
+/** What a role leaves to the next one. */
+interface Kept {
+  readonly upstream: Upstream;
+  readonly inFlight: InFlight;
+  readonly isTransfer: boolean;
+  /** Whether the log shows every reconnection of these clients. */
+  readonly areMovesLogged: boolean;
+  readonly sinceMs: number;
+  readonly untilMs: number;
+  /** Whether transactions have been applied that the next leader must still commit. */
+  isTentative: boolean;
+}
 
 export class KeptClients {
   readonly #server: ServerContext;
@@ -29,15 +56,10 @@ export class KeptClients {
   readonly #locals: LocalSessions;
   readonly #scheduler: Scheduler;
   readonly #requests: Requests;
-  /** The requests that a leadership transfer left to the next role; otherwise null. */
-  #kept: Unanswered | null = null;
-  /** Null unless clients are kept through an election. */
-  #inFlight: InFlight | null = null;
-  /** The role that kept the clients has not ended yet. */
-  #isEndDue = false;
-  #keptSinceMs = 0;
-  /** The epoch in which clients were last kept; -1 for none. */
-  keptEpoch = -1;
+  #kept: Kept | null = null;
+  /** Whether the log shows the reconnections of the sessions that were last claimed. */
+  #wereMovesLogged = true;
+  #servingSinceMs = 0;
 
   constructor(
     { server, connections, leases, locals, scheduler }: RequestParts,
@@ -56,25 +78,19 @@ export class KeptClients {
     return this.#scheduler.isHeld;
   }
 
-  /** A leadership transfer has ended the role, and the next role is not serving yet. */
+  /** A role has ended, and its clients wait for the next one. */
   get isKeeping(): boolean {
     return this.#kept !== null;
   }
 
-  /** The leader was lost, and the next role is not serving yet. */
-  get isInElection(): boolean {
-    return this.#inFlight !== null;
+  /** A leadership transfer has just ended the role, and the next role is not serving yet. */
+  get isInTransfer(): boolean {
+    const kept = this.#kept;
+    return kept?.isTransfer === true && this.#server.nowMs() - kept.sinceMs <= TRANSFER_MS_MAX;
   }
 
-  /** How long clients have been kept for a leadership transfer, ms; 0 if they are not. */
-  keptMs(): number {
-    return this.#kept === null ? 0 : this.#server.nowMs() - this.#keptSinceMs;
-  }
-
-  /** Whether the clients have waited too long for the result of an election. */
   get isOverdue(): boolean {
-    const { keepClientsMs } = this.#server.config;
-    return this.isInElection && this.#server.nowMs() - this.#keptSinceMs > keepClientsMs;
+    return this.#kept !== null && this.#server.nowMs() > this.#kept.untilMs;
   }
 
   /** Stops reading from clients. Requests already read are still answered. */
@@ -88,89 +104,146 @@ export class KeptClients {
     this.#server.ready.wantsTurn = true;
   }
 
-  /** A leadership transfer has ended the role; connections stay open. */
-  keep(unanswered: Unanswered, epoch: number): void {
-    this.#kept = unanswered;
-    this.#isEndDue = true;
-    this.#hold(epoch);
+  /** Call when a role ends. Returns false if its clients cannot wait for the next one. */
+  keep(upstream: Upstream, unanswered: Unanswered, isTransfer: boolean): boolean {
+    const { order } = this.#requests;
+    if (order === null) return this.#kept !== null;
+    const { epoch, version, isRelayed } = upstream;
+    const areMovesLogged = version >= Since.ALL_MOVES;
+    // An older leader does not log a move between the observers of one follower.
+    const isSafe = version >= Since.LEASES && (areMovesLogged || !isRelayed);
+    const sinceMs = this.#server.nowMs();
+    const limitMs = isSafe ? this.#limitMs(order) : 0;
+    if (limitMs <= 0 && !isTransfer) return false;
+    const untilMs = sinceMs + Math.max(limitMs, isTransfer ? TRANSFER_MS_MAX : 0);
+    const inFlight = new InFlight(this.#server, this.#requests, unanswered, epoch);
+    const isTentative = false;
+    this.#kept = { upstream, inFlight, isTransfer, areMovesLogged, sinceMs, untilMs, isTentative };
+    this.#scheduler.isHeld = true;
+    this.#requests.order = null;
+    this.#requests.beginRecovery();
+    this.#closeMoved(!areMovesLogged || !this.#wereMovesLogged);
+    return true;
   }
 
-  /** Called when a learner loses the leader of `epoch`. The leases of the sessions still apply. */
-  keepThroughElection(inFlight: InFlight, epoch: number): void {
-    this.#inFlight = inFlight;
-    this.#hold(epoch);
-    this.#requests.beginRecovery();
+  /** The server has been unable to serve since its lease was last renewed. */
+  #limitMs({ confirmedMs }: WriteSequencer): number {
+    const { config, pace } = this.#server;
+    const now = this.#server.nowMs();
+    // A lease is up to two PINGs old even in a healthy ensemble.
+    const stalledMs = now - Math.max(confirmedMs, this.#servingSinceMs) - 2 * pace.pingMs;
+    const syncLimitMs = config.syncLimitTicks * config.tickTimeMs;
+    return Math.min(config.keepClientsMs, syncLimitMs - Math.max(0, stalledMs));
+  }
+
+  #closeMoved(orDoubtful: boolean): void {
+    for (const { session } of this.#connections.values()) {
+      if (session?.hasMoved || (orDoubtful && session?.isDoubtful)) session.connection?.closeNow();
+    }
+  }
+
+  /** Applies a transaction while no role is serving. Watches fire as usual. */
+  apply(proposal: Proposal): void {
+    const kept = this.#kept;
+    if (kept === null) {
+      this.#server.apply(proposal);
+      return;
+    }
+    if (!kept.isTentative) this.#withhold();
+    kept.isTentative = true;
+    kept.inFlight.apply(proposal);
+  }
+
+  #withhold(): void {
     for (const connection of this.#connections.values()) {
       const hasClient = connection.session !== null || connection.state === 'connecting';
       connection.awaitsLeader = hasClient && !connection.closeAfterFlush;
     }
   }
 
-  #hold(epoch: number): void {
-    this.#scheduler.isHeld = true;
-    this.#requests.order = null;
-    this.#keptSinceMs = this.#server.nowMs();
-    this.keptEpoch = epoch;
-    this.#closeMoved();
-  }
-
-  #closeMoved(): void {
-    for (const { session } of this.#connections.values()) {
-      if (session?.hasMoved || session?.isDoubtful) session.connection?.closeNow();
+  /**
+   * Why the kept clients cannot continue under this leader, or null. `hasOlderMember` tells whether
+   * a member that does not log every reconnection could have led an epoch in between.
+   */
+  objectionTo({ epoch, version, isRelayed }: Upstream, hasOlderMember: boolean): string | null {
+    const kept = this.#kept;
+    if (kept === null) return null;
+    if (isRelayed && version < Since.KEPT_SESSIONS) {
+      return 'the observer master cannot keep sessions across a leader change';
     }
-  }
-
-  /** Applies a transaction while no role is serving. Watches fire as usual. */
-  apply(proposal: Proposal): void {
-    if (this.#inFlight !== null && epochOf(proposal.zxid) === this.keptEpoch) {
-      this.#inFlight.onRecovered(proposal);
-      return;
+    if (!kept.isTransfer && version < Since.LEASES) {
+      return 'the new leader runs Apache ZooKeeper or an older Zabra';
     }
-    const { type, sessionHi, sessionLo } = this.#server.apply(proposal);
-    if (type === OpCode.closeSession) this.#requests.onSessionClosed(sessionHi, sessionLo);
+    const skippedCount = epoch - kept.upstream.epoch - 1;
+    const isLogged = kept.areMovesLogged && version >= Since.ALL_MOVES;
+    if (skippedCount === 0 || (isLogged && (skippedCount < 0 || !hasOlderMember))) return null;
+    return `their sessions may have moved under an older Zabra or Apache before epoch ${epoch}`;
   }
 
-  /** Called when a role ends. Returns true, once, if its clients are kept. */
-  takeEnd(): boolean {
-    const isDue = this.#isEndDue;
-    this.#isEndDue = false;
-    return isDue;
+  /** Whether this leader may still order or commit the requests that it got before. */
+  isRejoining({ epoch }: Upstream): boolean {
+    return epoch === this.#kept?.upstream.epoch;
   }
 
-  /** A role begins to serve clients. */
-  serve(order: WriteSequencer): void {
-    const kept = this.#kept ?? this.#inFlight?.takeUnanswered() ?? null;
-    this.#requests.order = order;
-    this.#kept = null;
-    this.#inFlight = null;
+  /** Asks the leader for the sessions of the kept clients. Call before `serve`. */
+  claim(order: WriteSequencer): void {
+    const kept = this.#kept;
     if (kept === null) return;
-    this.#closeMoved();
-    this.#server.stats.clientPauseMs.add(this.#server.nowMs() - this.#keptSinceMs);
-    // The new leader does not know what the previous one was told about each session.
+    this.#closeMoved(false);
+    this.#wereMovesLogged = kept.areMovesLogged;
+    const zxid = kept.areMovesLogged ? this.#server.state.lastProcessedZxid : ZXID_NONE;
+    for (const { session, state, destroy } of this.#connections.values()) {
+      if (session === null) continue;
+      // The new leader does not know what the previous one was told about each session.
+      session.touched = false;
+      if (state !== 'open' || destroy) continue;
+      this.#leases.freeze(session);
+      session.activeMs = this.#server.nowMs();
+      if (!this.#locals.has(session.hi, session.lo)) order.keep(session, zxid);
+    }
+  }
+
+  /**
+   * A role begins to serve clients. If it `isRejoining`, it must first have applied everything that
+   * the leader proposed before the claims.
+   */
+  serve(order: WriteSequencer, upstream: Upstream | null = null): void {
+    const kept = this.#kept;
+    if (upstream !== null && kept?.upstream.isRelayed && this.isRejoining(upstream)) {
+      this.#closeUnclaimed(kept.inFlight);
+    }
+    this.#requests.order = order;
+    this.#servingSinceMs = this.#server.nowMs();
+    this.#kept = null;
+    if (kept === null) return;
+    this.#closeMoved(false);
+    this.#server.stats.clientPauseMs.add(this.#server.nowMs() - kept.sinceMs);
     for (const connection of this.#connections.values()) {
-      if (connection.session !== null) connection.session.touched = false;
       if (connection.awaitsLeader) this.#server.ready.touch(connection);
       connection.awaitsLeader = false;
     }
-    this.#requests.orderAgain(kept, order);
-    for (const { session, state } of this.#connections.values()) {
-      if (session === null || state !== 'open') continue;
-      this.#leases.freeze(session);
-      session.activeMs = this.#server.nowMs();
-      if (!this.#locals.has(session.hi, session.lo)) order.keep(session);
-    }
+    this.#requests.orderAgain(kept.inFlight, order);
     this.goOn();
   }
 
+  /**
+   * The previous observer master may still forward a write. Only a claim makes the leader refuse
+   * it, and a session that is not global cannot be claimed.
+   */
+  #closeUnclaimed({ writes }: InFlight): void {
+    const { sessions } = this.#server.state.database;
+    for (const { sessionHi, sessionLo, connection, opcode } of writes) {
+      const isRepeatable = opcode === OpCode.closeSession;
+      if (!isRepeatable && !sessions.has(sessionHi, sessionLo)) connection.closeNow();
+    }
+  }
+
   /** Called when all connections are being closed. */
-  dissolve(reason: string): void {
-    const waiting = [...this.#connections.values()].filter((c) => c.awaitsLeader && !c.destroy);
-    for (const connection of waiting) connection.closeNow();
-    const message = `Closed ${waiting.length} client connections during the election: ${reason}`;
-    if (waiting.length > 0) this.#server.log('info', 'NIOServerCnxn', message);
+  dissolve(): void {
+    for (const connection of this.#connections.values()) {
+      if (connection.awaitsLeader && !connection.destroy) connection.closeNow();
+    }
     this.#scheduler.isHeld = false;
-    this.#inFlight = null;
     this.#kept = null;
-    this.#isEndDue = false;
   }
 }

@@ -4,8 +4,8 @@
  * grace period, and ends when the election ends. This mode does not change the last zxid, the
  * transaction log or the session table.
  *
- * During an election, the tree contains every transaction in the log, including uncommitted
- * transactions. A read may therefore return data that is later rolled back.
+ * During an election, the tree may contain uncommitted transactions. A read may therefore return
+ * data that is later rolled back.
  */
 
 import type { ServerContext } from '../context/server-context.ts';
@@ -39,8 +39,8 @@ export class ReadOnlyService {
   /** Once a turn. */
   tick(): void {
     if (this.#openAtMs < 0 || this.#server.nowMs() < this.#openAtMs) return;
-    // Clients kept from a leadership transfer are still waiting for the next role.
-    if (this.#clients.kept.isHeld) return;
+    // Only a new handshake can tell a client that it is read-only.
+    if (this.#clients.kept.isKeeping) this.#clients.closeAll('read-only mode begins');
     this.#openAtMs = -1;
     this.#isServing = true;
     this.#clients.requests.order = new ReadOnlySequencer(this.#clients);

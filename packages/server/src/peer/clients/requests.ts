@@ -65,6 +65,7 @@ export class Requests implements OrderClient {
   #isRecovering = false;
   /** When kept clients were last resumed. */
   #resumedMs = -1;
+  #lastPlace = 0;
 
   constructor(parts: RequestParts) {
     const { server } = parts;
@@ -161,7 +162,7 @@ export class Requests implements OrderClient {
   }
 
   /** Resubmits the previous role's requests. Results since `beginRecovery` are now certain. */
-  orderAgain({ upgrades, requests, revalidations }: Unanswered, order: WriteSequencer): void {
+  orderAgain({ upgrades, writes, syncs, revalidations }: Unanswered, order: WriteSequencer): void {
     this.#isRecovering = false;
     this.#resumedMs = this.#server.nowMs();
     this.#audit.confirm();
@@ -169,7 +170,7 @@ export class Requests implements OrderClient {
     for (const { hi, lo, timeoutMs } of upgrades) {
       this.#locals.upgrade(hi, lo, timeoutMs, order);
     }
-    for (const pending of requests) {
+    for (const pending of [...writes, ...syncs].sort((a, b) => a.place - b.place)) {
       // For a disconnected client, only closeSession is resubmitted.
       const isWanted = pending.connection.awaitsReply || pending.opcode === OpCode.closeSession;
       this.#audit.onWithdrawn(pending);
@@ -327,6 +328,7 @@ export class Requests implements OrderClient {
   #order(pending: PendingRequest, request: OpRequest): void {
     const { order } = this;
     if (order === null) return;
+    pending.place = ++this.#lastPlace;
     if (pending.opcode === OpCode.sync) {
       order.sync(pending, request);
     } else if (pending.closes && this.#locals.close(pending.sessionHi, pending.sessionLo)) {

@@ -42,6 +42,8 @@ class TrackedSession {
   bucketMs = 0;
   /** Null until a server claims the session. */
   owner: SessionOwner | null = null;
+  /** The zxid of its last move record in this term; 0 for none. */
+  movedZxid = 0;
   /** The stall time of this server at the last touch, ms. */
   lostMs = 0;
   /** A closeSession was prepared: the session takes no more requests. */
@@ -126,6 +128,16 @@ export class SessionTracker {
   setOwner(hi: number, lo: number, owner: SessionOwner): void {
     const session = this.#sessions.get(hi, lo);
     if (session !== undefined) session.owner = owner;
+  }
+
+  /** The transaction with this zxid records that the client has reconnected. */
+  onMoved(hi: number, lo: number, zxid: number): void {
+    const session = this.#sessions.get(hi, lo);
+    if (session !== undefined) session.movedZxid = zxid;
+  }
+
+  hasMovedAfter(hi: number, lo: number, zxid: number): boolean {
+    return (this.#sessions.get(hi, lo)?.movedZxid ?? 0) > zxid;
   }
 
   /** OK, SESSIONEXPIRED, or SESSIONMOVED when another server has the session now. */

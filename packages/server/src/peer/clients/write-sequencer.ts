@@ -7,7 +7,6 @@
 
 import type { ApplyResult } from '../../ops/base/apply-result.ts';
 import type { OpRequest } from '../../ops/base/request.ts';
-import type { Proposal } from '../../zab/proposal.ts';
 import type { ClientConnection, ClientSession, PendingRequest } from './client-connection.ts';
 import type { SessionTracker } from './session-tracker.ts';
 
@@ -27,26 +26,13 @@ export interface Upgrade extends SessionId {
   readonly timeoutMs: number;
 }
 
-/** Requests that a role accepted but never ordered; the next role resubmits them. */
+/** The requests that a role has accepted but not answered. Their bodies are kept. */
 export interface Unanswered {
-  /** Writes and syncs, in the order in which they were submitted; their bodies are kept. */
-  readonly requests: readonly PendingRequest[];
+  /** Both in the order in which they were submitted. */
+  readonly writes: Iterable<PendingRequest>;
+  readonly syncs: Iterable<PendingRequest>;
   readonly revalidations: readonly Revalidation[];
-  /** Upgrades are resubmitted before the requests. */
   readonly upgrades: readonly Upgrade[];
-}
-
-export const NOTHING_UNANSWERED: Unanswered = {
-  requests: [],
-  revalidations: [],
-  upgrades: [],
-};
-
-/** The requests that a learner had forwarded to a leader that it has since lost. */
-export interface InFlight {
-  /** Applies a transaction of that leader, and answers the request that caused it, if any. */
-  onRecovered(proposal: Proposal): void;
-  takeUnanswered(): Unanswered;
 }
 
 export interface WriteSequencer {
@@ -68,8 +54,11 @@ export interface WriteSequencer {
   sync(pending: PendingRequest, request: OpRequest): void;
   /** Checks whether a reconnected client's session is alive. The caller verified the password. */
   revalidate(connection: ClientConnection, hi: number, lo: number, timeoutMs: number): void;
-  /** Adopts a session whose client was kept during a change of leader. */
-  keep(session: ClientSession): void;
+  /**
+   * Claims a session whose client was kept between two roles. The log up to `zxid` shows no later
+   * reconnection of that client; ZXID_NONE if it need not.
+   */
+  keep(session: ClientSession, zxid: number): void;
   /** Records a request of the session; false if the request must not be answered. */
   touch(session: ClientSession, opcode: number): boolean;
 }

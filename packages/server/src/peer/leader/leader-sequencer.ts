@@ -28,7 +28,13 @@ import type {
   PendingRequest,
 } from '../clients/client-connection.ts';
 import { type SessionCode, type SessionOwner, SessionTracker } from '../clients/session-tracker.ts';
-import type { OrderClient, WriteSequencer } from '../clients/write-sequencer.ts';
+import type {
+  OrderClient,
+  Revalidation,
+  Unanswered,
+  Upgrade,
+  WriteSequencer,
+} from '../clients/write-sequencer.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import { ClosedSessions } from './closed-sessions.ts';
 import { NodeReaper } from './node-reaper.ts';
@@ -44,18 +50,19 @@ export interface Proposer {
   readonly confirmedMs: number;
   /** Calls back once every write that any leader has acknowledged so far is applied. */
   sync(answer: () => void): void;
-  /** A session has moved away from `owner`, a learner. True if that learner needs a move record. */
-  onSessionMoved(owner: SessionOwner, hi: number, lo: number): boolean;
+  /** A session has moved away from `owner`, a learner. */
+  onSessionMoved(owner: SessionOwner, hi: number, lo: number): void;
 }
 
 /** How many bytes a typical transaction adds to its request body. */
 const TXN_MORE_BYTES = 128;
 const NO_BODY = new Uint8Array(0);
 const NO_IDENTITIES: readonly Id[] = [];
+/** Owns no session, so its requests are refused with SESSIONMOVED. */
+const NOBODY: SessionOwner = { hearing: null };
 
 export class LeaderSequencer implements WriteSequencer, CommitSink {
-  /** Requests are proposed immediately, so they are never resubmitted. */
-  readonly keepsBodies: boolean = false;
+  readonly keepsBodies: boolean;
   readonly isReadOnly = false;
   readonly hearing = null;
   readonly #server: ServerContext;
@@ -64,6 +71,11 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
   readonly #tracker: SessionTracker;
   readonly #reaper: NodeReaper;
   readonly #origins = new RingQueue<PendingRequest | null>();
+  /** The other requests of this server's clients that the next role may have to resubmit. */
+  readonly #unordered: PendingRequest[] = [];
+  readonly #syncs = new RingQueue<PendingRequest>();
+  readonly #revalidations = new Set<Revalidation>();
+  #upgrades: readonly Upgrade[] = [];
   readonly #reader = new JuteReader();
   readonly #own = new CurrentRequest();
   /** Null if local sessions are disabled. */
@@ -74,6 +86,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
   readonly #deadOwners = new RingQueue<readonly [hi: number, lo: number]>();
   /** Expired sessions close in batches, because together they may own most of the tree. */
   readonly #isClosingMany = (): boolean => this.#closingBytes > this.#server.overload.queueBytes;
+  readonly #answerSync = (): void => this.#client.onSynced(this.#syncs.shift() as PendingRequest);
   #isOver = false;
   #isPaused = false;
 
@@ -84,6 +97,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     this.#tracker = new SessionTracker(server.config.tickTimeMs, server.pace, server.nowMs());
     this.#reaper = new NodeReaper(server, (request) => this.#order(request, null, this));
     const { localSessionsEnabled, ensemble } = server.config;
+    this.keepsBodies = ensemble !== null;
     this.#closed = localSessionsEnabled && ensemble !== null ? new ClosedSessions() : null;
     server.overload.writes.reset();
     // A new term restarts the timeout of every session.
@@ -104,16 +118,32 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     return this.#tracker;
   }
 
+  get isOver(): boolean {
+    return this.#isOver;
+  }
+
   /** Stops ordering because the term has ended, possibly during one of this class's own calls. */
   end(): void {
     this.#isOver = true;
   }
 
-  submit(pending: PendingRequest, request: OpRequest): void {
-    this.#order(request, pending, this);
+  get unanswered(): Unanswered {
+    return {
+      writes: [...this.#origins, ...this.#unordered].filter((pending) => pending !== null),
+      syncs: this.#syncs,
+      revalidations: [...this.#revalidations],
+      upgrades: this.#upgrades,
+    };
   }
 
-  upgrade(request: OpRequest): void {
+  submit(pending: PendingRequest, request: OpRequest): void {
+    if (this.#isOver) this.#unordered.push(pending);
+    else this.#order(request, pending, this);
+  }
+
+  upgrade(request: OpRequest, timeoutMs: number): void {
+    const { sessionHi: hi, sessionLo: lo } = request;
+    this.#upgrades = [...this.#upgrades, { hi, lo, timeoutMs }];
     this.#order(request, null, this);
   }
 
@@ -123,7 +153,8 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
   }
 
   sync(pending: PendingRequest, _request: OpRequest): void {
-    this.#sync(() => this.#client.onSynced(pending));
+    this.#syncs.push(pending);
+    if (!this.#isOver) this.#sync(this.#answerSync);
   }
 
   #sync(answer: () => void): void {
@@ -134,8 +165,12 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
 
   /** In an ensemble, the answer waits until the move record is committed. */
   revalidate(connection: ClientConnection, hi: number, lo: number, timeoutMs: number): void {
+    const revalidation = { connection, hi, lo, timeoutMs };
+    this.#revalidations.add(revalidation);
+    if (this.#isOver) return;
     const isClaimed = this.claim(this, hi, lo, timeoutMs);
     const answer = (): void => {
+      this.#revalidations.delete(revalidation);
       const valid = isClaimed && this.#tracker.isAlive(hi, lo);
       this.#client.onRevalidated(connection, hi, lo, timeoutMs, valid);
     };
@@ -149,15 +184,16 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     const before = this.#tracker.ownerOf(hi, lo);
     this.#tracker.setOwner(hi, lo, owner);
     if (owner !== this && (before === null || before === this)) this.#client.onSessionMoved(hi, lo);
-    else if (before !== null && before !== owner) this.#onMoved(before, hi, lo);
+    else if (before !== null && before !== owner) this.#proposer.onSessionMoved(before, hi, lo);
+    if (!this.isAlone) this.#logMove(hi, lo);
     return true;
   }
 
-  /** A packet would be lost if this leader crashed, so the move is also logged (ADR 40). */
-  #onMoved(before: SessionOwner, hi: number, lo: number): void {
-    if (!this.#proposer.onSessionMoved(before, hi, lo)) return;
+  /** The member that has the client's old connection may be between two roles (ADR 55). */
+  #logMove(hi: number, lo: number): void {
+    this.#tracker.onMoved(hi, lo, this.#proposer.lastProposed + 1);
     this.#own.set(hi, lo, MOVE_RECORD_XID, OpCode.error, NO_BODY, 0, 0, NO_IDENTITIES);
-    this.#order(this.#own, null, before);
+    this.#order(this.#own, null, NOBODY);
   }
 
   /**
@@ -171,14 +207,25 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
   }
 
   /** No other server can have claimed the session yet. It keeps its negotiated timeout. */
-  keep({ hi, lo, timeoutMs }: ClientSession): void {
+  keep(session: ClientSession): void {
+    const { hi, lo, timeoutMs } = session;
+    session.isDoubtful = false;
     this.#tracker.check(hi, lo, this);
     this.#tracker.touch(hi, lo, timeoutMs, this.#server.nowMs());
   }
 
-  /** A learner kept this session's client and becomes its owner, unless another claimed it. */
-  isKeptBy(owner: SessionOwner, hi: number, lo: number): boolean {
-    return this.#tracker.check(hi, lo, owner) !== ErrorCode.SESSIONMOVED;
+  /**
+   * A learner has kept this session's client, and becomes its owner unless the client has
+   * reconnected after `zxid`. For ZXID_NONE, the first claim wins.
+   */
+  isKeptBy(owner: SessionOwner, hi: number, lo: number, zxid: number): boolean {
+    const tracker = this.#tracker;
+    if (zxid < 0) return tracker.check(hi, lo, owner) !== ErrorCode.SESSIONMOVED;
+    if (tracker.hasMovedAfter(hi, lo, zxid)) return false;
+    tracker.setOwner(hi, lo, owner);
+    // The lease of its previous link no longer holds the session.
+    this.onTouched(hi, lo, tracker.timeoutMs(hi, lo));
+    return true;
   }
 
   /** A moved session's old connection may send closeSession. Any other request disconnects it. */
@@ -258,6 +305,10 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     const result = this.#server.apply(proposal);
     const pending = this.#origins.shift() ?? null;
     if (pending !== null) client.onApplied(pending, result);
+    if (result.type === OpCode.createSession && this.#upgrades.length > 0) {
+      const { sessionHi, sessionLo } = result;
+      this.#upgrades = this.#upgrades.filter(({ hi, lo }) => hi !== sessionHi || lo !== sessionLo);
+    }
     if (result.type === OpCode.closeSession) {
       this.#tracker.remove(result.sessionHi, result.sessionLo);
       this.#closed?.add(result.sessionHi, result.sessionLo);
@@ -311,7 +362,8 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     if (opcode === OpCode.createSession) {
       const r = this.#reader.reset(request.buffer, request.start, request.end);
       this.#tracker.track(sessionHi, sessionLo, r.int(), this.#server.exactNowMs());
-      this.#tracker.setOwner(sessionHi, sessionLo, owner);
+      // An upgrade may arrive twice, and the late one must not take the session back.
+      this.#tracker.check(sessionHi, sessionLo, owner);
       return ErrorCode.OK;
     }
     if (opcode === OpCode.closeSession) {

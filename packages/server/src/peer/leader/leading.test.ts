@@ -85,7 +85,14 @@ function revalidate(
     }),
   );
   fixture.run();
-  const answer = link.packets().find(({ type }) => type === PacketType.REVALIDATE)?.data;
+  const heard = link.packets();
+  for (const { type, zxid } of heard) {
+    if (type === PacketType.PROPOSAL) link.say(PacketType.ACK, zxid);
+  }
+  fixture.run();
+  const answer = [...heard, ...link.packets()].find(
+    ({ type }) => type === PacketType.REVALIDATE,
+  )?.data;
   assert.ok(answer !== null && answer !== undefined);
   assert.equal(answer.length, 9);
   return new JuteReader().reset(answer, 8, 9).bool();
@@ -200,10 +207,10 @@ describe('a session of a learner', () => {
     });
     second.say(PacketType.REVALIDATE, -1, table);
     fixture.run();
-    assert.deepEqual(second.packets(), []);
+    const heard = () => second.packets().map(({ type }) => packetName(type));
+    assert.deepEqual(heard(), ['PROPOSAL'], 'the move record');
     follows(fixture, first);
-    const heard = second.packets().map(({ type }) => packetName(type));
-    assert.deepEqual(heard, ['COMMIT', 'REVALIDATE']);
+    assert.deepEqual(heard(), ['COMMIT', 'COMMIT', 'REVALIDATE']);
   });
 
   it('that has moved is refused on its previous learner', () => {

@@ -5,6 +5,7 @@
  */
 
 import { assert, counterOf, ErrorCode, makeZxid } from '@zabra/protocol';
+import { ZABRA_VERSION } from '../../zab/declaration.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import type { Term } from '../../zab/election/pre-vote.ts';
 import { Leader } from '../../zab/leader/leader.ts';
@@ -20,6 +21,7 @@ import type {
   SnapshotStream,
   SyncKind,
 } from '../../zab/zab-host.ts';
+import type { Upstream } from '../clients/kept-clients.ts';
 import type { Campaign } from '../member/campaign.ts';
 import type { MemberContext } from '../member/member-context.ts';
 import { type ReconfigContext, validateReconfig } from '../member/reconfig-validator.ts';
@@ -45,6 +47,7 @@ export class Leading extends RoleHost implements LeaderHost {
 
   constructor(parts: MemberContext, campaign: Campaign, onLeft: (reason: string) => void) {
     super(parts, campaign, onLeft, parts.membership.sid);
+    parts.tail.applyUpTo(Number.POSITIVE_INFINITY);
     this.historyId = campaign.mayNameHistory ? this.server.historyId() : this.storage.historyId;
     this.#startZxid = this.storage.lastLoggedZxid;
     this.committedLog.setBase(this.#startZxid);
@@ -68,6 +71,10 @@ export class Leading extends RoleHost implements LeaderHost {
       silentMs: this.nowMs() - Math.max(leader.confirmedMs, this.#beganMs),
       patienceMs: pace.detectionMs || Number.POSITIVE_INFINITY,
     };
+  }
+
+  get upstream(): Upstream {
+    return { epoch: this.leader.epoch, version: ZABRA_VERSION, isRelayed: false };
   }
 
   get ensembleText(): string {
@@ -121,10 +128,10 @@ export class Leading extends RoleHost implements LeaderHost {
     return isUnchanged && isScarce ? state.openStream(this.#startZxid) : state.openStream();
   }
 
-  openHistory(afterZxid: number, untilZxid: number): HistoryStream | null {
+  openHistory(afterZxid: number, untilZxid: number, isPreferred: boolean): HistoryStream | null {
     const { disk, overload } = this.server;
     // If our disk is filling up, the learner probably has no space for a snapshot.
-    return disk.openHistory(afterZxid, untilZxid, overload.isDiskLow);
+    return disk.openHistory(afterZxid, untilZxid, isPreferred || overload.isDiskLow);
   }
 
   openLog(afterZxid: number, readBytesMax: number): HistoryStream | null {
@@ -132,7 +139,7 @@ export class Leading extends RoleHost implements LeaderHost {
   }
 
   onEstablished(epoch: number): void {
-    const { state, disk, config } = this.server;
+    const { state, config } = this.server;
     const { clients } = this.parts;
     state.lastProcessedZxid = makeZxid(epoch, 0);
     state.agreement.onConfirmed(state.digest());
@@ -151,14 +158,17 @@ export class Leading extends RoleHost implements LeaderHost {
       this.log('warn', 'PrepRequestProcessor', `Refusing a reconfiguration: ${verdict.text}`);
       return verdict;
     };
-    if (config.leaderServes) this.serveClients(this.order, epoch);
+    if (config.leaderServes) this.#serveClients(this.order);
     else this.closeKept('leaderServes is off');
-    this.log(
-      'info',
-      'Leader',
-      `Leading epoch ${epoch} from zxid ${disk.lastLoggedZxid.toString(16)}`,
-    );
+    this.log('info', 'Leader', `Leading epoch ${epoch} from zxid ${this.#startZxid.toString(16)}`);
     this.order.closeDeadOwners();
+  }
+
+  #serveClients(order: LeaderSequencer): void {
+    const { kept } = this.parts.clients;
+    this.screenKept();
+    kept.claim(order);
+    kept.serve(order);
   }
 
   onDraining(isDraining: boolean): void {
@@ -170,12 +180,6 @@ export class Leading extends RoleHost implements LeaderHost {
 
   onRetiring(): void {
     this.order?.end();
-  }
-
-  /** Before serving starts, a commit belongs to an earlier term; a client may be waiting for it. */
-  override onCommitted(proposal: Proposal): void {
-    this.closeKept('transactions of the previous leader were not committed yet');
-    super.onCommitted(proposal);
   }
 
   /** The proposals that are logged but not committed, oldest first. */
@@ -198,6 +202,8 @@ export class Leading extends RoleHost implements LeaderHost {
     timeoutMs: number,
     answer: (valid: boolean) => void,
   ): void {
+    // The move can no longer be logged. The learner asks the next leader.
+    if (this.order?.isOver === true) return;
     this.server.stats.revalidateCount++;
     const isClaimed = this.order?.claim(learner, sessionHi, sessionLo, timeoutMs) ?? false;
     this.leader.onSync(learner, () => {
@@ -210,9 +216,10 @@ export class Leading extends RoleHost implements LeaderHost {
     learner: LearnerOwner,
     sessionHi: number,
     sessionLo: number,
+    zxid: number,
     answer: (isItsOwn: boolean) => void,
   ): void {
-    answer(this.order?.isKeptBy(learner, sessionHi, sessionLo) ?? false);
+    answer(this.order?.isKeptBy(learner, sessionHi, sessionLo, zxid) ?? false);
   }
 
   onTouch(sessionHi: number, sessionLo: number, timeoutMs: number): void {
@@ -247,7 +254,10 @@ export class Leading extends RoleHost implements LeaderHost {
 
   /** The term has ended; requests that still arrive in this turn are not ordered. */
   end(): void {
-    this.server.state.database.reconfigValidator = null;
+    const { state } = this.server;
+    state.database.reconfigValidator = null;
+    // A leader's zxid of a new epoch exists in memory only (T14).
+    if (counterOf(state.lastProcessedZxid) === 0) state.lastProcessedZxid = this.#startZxid;
     this.order?.end();
     this.order = null;
     this.commits = this;

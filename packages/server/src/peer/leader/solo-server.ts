@@ -48,7 +48,7 @@ export class SoloServer implements Proposer {
     this.#proposals.sync(answer, () => true);
   }
 
-  onSessionMoved(): boolean {
+  onSessionMoved(): void {
     assert(false, 'A standalone server has no learners');
   }
 

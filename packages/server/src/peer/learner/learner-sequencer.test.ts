@@ -245,9 +245,9 @@ describe('a request from an attached observer', () => {
     fixture.order.revalidateFor(HI, 1, 4000, () => undefined);
     fixture.submit(2, 2, OpCode.sync);
     fixture.order.revalidate(NOBODY, HI, 2, 4000);
-    const { requests, revalidations } = fixture.order.takeUnanswered();
+    const { syncs, revalidations } = fixture.order.unanswered;
     assert.deepEqual(
-      [requests.map(({ cxid }) => cxid), revalidations.map(({ lo }) => lo)],
+      [[...syncs].map(({ cxid }) => cxid), revalidations.map(({ lo }) => lo)],
       [[2], [2]],
     );
   });

@@ -6,13 +6,10 @@
  * session revalidations are matched by session ID.
  */
 
-import { JuteReader, JuteWriter, OpCode, RingQueue } from '@zabra/protocol';
-import { txnType } from '../../log/log-entry.ts';
-import type { ApplyResult } from '../../ops/base/apply-result.ts';
-import type { OpRequest } from '../../ops/base/request.ts';
+import { EMPTY_BYTES, JuteWriter, OpCode, RingQueue } from '@zabra/protocol';
+import { CurrentRequest, type OpRequest } from '../../ops/base/request.ts';
 import { Since } from '../../zab/declaration.ts';
 import type { Learner } from '../../zab/learner/learner.ts';
-import { isOfSession } from '../../zab/learner/learner-traffic.ts';
 import { isMoveRecord } from '../../zab/move-record.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import type { CommitSink } from '../../zab/zab-host.ts';
@@ -21,8 +18,8 @@ import type {
   ClientSession,
   PendingRequest,
 } from '../clients/client-connection.ts';
+import { isAnswer } from '../clients/in-flight.ts';
 import type {
-  InFlight,
   OrderClient,
   Revalidation,
   SessionId,
@@ -40,10 +37,10 @@ interface ObserverRevalidation extends SessionId {
   readonly answer: (valid: boolean) => void;
 }
 
-export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
+export class LearnerSequencer implements WriteSequencer, CommitSink {
   readonly keepsBodies: boolean;
   /** Whether the leader is told which sessions were kept during a change of leader. */
-  readonly claimsKept: boolean;
+  readonly #claimsKept: boolean;
   readonly isReadOnly = false;
   readonly isAlone = false;
   readonly sessionTracker = null;
@@ -66,13 +63,12 @@ export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
   /** Sessions active since the last PING, as ID and timeout, in the format of the reply. */
   readonly #touches = new JuteWriter(256);
   #touched: ClientSession[] = [];
-  #lastPlace = 0;
   readonly #hasLease: boolean;
 
   /** `leaderVersion` is 0 for an Apache leader, which never transfers leadership. */
   constructor(server: Server, client: OrderClient, learner: Learner, leaderVersion: number) {
     this.keepsBodies = leaderVersion > 0;
-    this.claimsKept = leaderVersion >= Since.KEPT_SESSIONS;
+    this.#claimsKept = leaderVersion >= Since.KEPT_SESSIONS;
     this.#hasLease = leaderVersion >= Since.LEASES;
     this.#server = server;
     this.#client = client;
@@ -85,7 +81,6 @@ export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
 
   submit(pending: PendingRequest, request: OpRequest): void {
     // Queue the request before sending it, so that a fast answer finds it.
-    pending.place = ++this.#lastPlace;
     this.#forwarded.push(pending);
     this.#learner.forward(request);
   }
@@ -98,7 +93,6 @@ export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
   }
 
   sync(pending: PendingRequest, request: OpRequest): void {
-    pending.place = ++this.#lastPlace;
     this.#syncs.push(pending);
     this.#learner.forward(request);
   }
@@ -113,20 +107,32 @@ export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
    * An older leader learns the owner from the first request. Every leader knows the session's
    * initial timeout, and learns the negotiated one from a touch.
    */
-  keep(session: ClientSession): void {
+  keep(session: ClientSession, zxid: number): void {
     this.touch(session);
-    if (!this.claimsKept) return;
+    if (!this.#claimsKept) return;
     session.isDoubtful = true;
-    this.keepFor(session.hi, session.lo, (isOurs) => {
+    this.keepFor(session.hi, session.lo, zxid, (isOurs) => {
       session.isDoubtful = false;
       if (!isOurs) session.connection?.closeNow();
     });
   }
 
   /** Reports a kept session; `answer` gets false if another server owns it now. */
-  keepFor(hi: number, lo: number, answer: (isItsOwn: boolean) => void): void {
+  keepFor(hi: number, lo: number, zxid: number, answer: (isItsOwn: boolean) => void): void {
     this.#kept.set(keyOf(hi, lo), answer);
-    this.#learner.handOver?.sayKept(hi, lo);
+    this.#learner.handOver?.sayKept(hi, lo, zxid);
+  }
+
+  /** Whether the leader has yet to answer a claim or a revalidation of the session. */
+  isContested(hi: number, lo: number): boolean {
+    if (this.#kept.has(keyOf(hi, lo))) return true;
+    return this.#revalidations.some((asked) => asked.hi === hi && asked.lo === lo);
+  }
+
+  /** Calls back once this server has applied everything that the leader has proposed so far. */
+  catchUp(then: () => void): void {
+    this.awaitSync(then);
+    this.#learner.forward(new CurrentRequest().set(0, 0, 0, OpCode.sync, EMPTY_BYTES, 0, 0, []));
   }
 
   /** Revalidates a session that moves to one of our observers. `answer` gets the result. */
@@ -145,11 +151,10 @@ export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
     this.#addTouch(hi, lo, timeoutMs);
   }
 
-  /** Call once all surviving transactions of the leader are applied: the rest was never ordered. */
-  takeUnanswered(): Unanswered {
-    const syncs = [...this.#syncs].filter((asked) => typeof asked !== 'function');
+  get unanswered(): Unanswered {
     return {
-      requests: [...this.#forwarded, ...syncs].sort((a, b) => a.place - b.place),
+      writes: this.#forwarded,
+      syncs: [...this.#syncs].filter((asked) => typeof asked !== 'function'),
       revalidations: this.#revalidations.filter(
         (asked): asked is Revalidation => !('answer' in asked),
       ),
@@ -224,22 +229,6 @@ export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
     }
   }
 
-  /**
-   * If the leader ordered a write, it had received the syncs forwarded before it. Those syncs are
-   * answered first, so that the reads queued after them do not see the write.
-   */
-  onRecovered(proposal: Proposal): void {
-    const head = this.#forwarded.peek();
-    if (head !== undefined && isAnswer(head, headerOf(proposal))) {
-      for (let sync = this.#syncs.peek(); sync !== undefined; sync = this.#syncs.peek()) {
-        if (typeof sync !== 'function' && sync.place > head.place) break;
-        this.#syncs.shift();
-        if (typeof sync !== 'function') this.#client.onSynced(sync);
-      }
-    }
-    this.onCommitted(proposal);
-  }
-
   #onCreated(hi: number, lo: number): void {
     const at = this.#upgrades.findIndex((session) => session.hi === hi && session.lo === lo);
     if (at >= 0) this.#upgrades.splice(at, 1);
@@ -249,25 +238,4 @@ export class LearnerSequencer implements WriteSequencer, CommitSink, InFlight {
     this.#touches.long(hi, lo);
     this.#touches.int(timeoutMs);
   }
-}
-
-type TxnHeader = Pick<ApplyResult, 'sessionHi' | 'sessionLo' | 'cxid' | 'type'>;
-
-function headerOf({ buffer, start, end }: Proposal): TxnHeader {
-  const r = new JuteReader().reset(buffer, start, end);
-  r.long();
-  return { sessionHi: r.hi, sessionLo: r.lo, cxid: r.int(), type: txnType(buffer, start) };
-}
-
-/**
- * Session expiry and upgrades produce transactions with cxid 0 and no waiting request. They must
- * not be matched to another request.
- */
-function isAnswer(request: PendingRequest, result: TxnHeader): boolean {
-  if (request.sessionLo !== result.sessionLo || request.sessionHi !== result.sessionHi)
-    return false;
-  if (request.cxid !== result.cxid) return false;
-  const { type } = result;
-  if (type === OpCode.error) return true;
-  return isOfSession(type) || isOfSession(request.opcode) ? request.opcode === type : true;
 }

@@ -181,7 +181,7 @@ describe('a client of a follower', () => {
     assert.deepEqual(client.replies(), []);
     assert.equal(fixture.fixture.peer.status().outstandingRequestCount, 0);
     fixture.fixture.voter = () => null;
-    fixture.fixture.pass(500);
+    fixture.fixture.pass(1000);
     const early = fixture.fixture.connect();
     assert.equal(early.handshake({ session }), null);
     assert.equal(early.closed, 'cut');

@@ -11,6 +11,7 @@ import {
   type HostPort,
   PacketType,
   TXN_HEADER_BYTES,
+  ZXID_NONE,
   zxidToHex,
 } from '@zabra/protocol';
 import { keptName } from '../../log/file-names.ts';
@@ -23,7 +24,7 @@ import type { Packet } from '../../zab/packet.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import type { Vote } from '../../zab/vote.ts';
 import type { LearnerHost, PacketLink } from '../../zab/zab-host.ts';
-import type { Unanswered } from '../clients/write-sequencer.ts';
+import { TRANSFER_MS_MAX, type Upstream } from '../clients/kept-clients.ts';
 import type { Campaign } from '../member/campaign.ts';
 import type { LearnerMaster } from '../member/learner-masters.ts';
 import type { MemberContext } from '../member/member-context.ts';
@@ -123,6 +124,15 @@ export class Learning extends RoleHost implements LearnerHost {
     return { leaderSid, epoch: this.storage.acceptedEpoch, isWatching, silentMs, patienceMs };
   }
 
+  get upstream(): Upstream {
+    const { learner, leaderVersion: version } = this;
+    return { epoch: learner.epoch, version, isRelayed: this.#isBehindMaster };
+  }
+
+  get appliedZxid(): number {
+    return this.parts.clients.kept.isKeeping ? this.lastProcessedZxid : ZXID_NONE;
+  }
+
   get observersBehindMs(): number {
     return this.observers?.master.news.behindMs ?? 0;
   }
@@ -219,8 +229,13 @@ export class Learning extends RoleHost implements LearnerHost {
     else this.learner.onLinkClosed(link, reason);
   }
 
+  applyLogged(zxid: number): void {
+    this.parts.tail.applyUpTo(zxid);
+  }
+
   truncate(zxid: number): void {
-    this.closeKept('the transaction log is being truncated');
+    const needsReload = this.lastProcessedZxid > zxid;
+    if (needsReload) this.closeKept('the tree must be loaded again after a truncation');
     this.log(
       'info',
       'Learner',
@@ -230,16 +245,16 @@ export class Learning extends RoleHost implements LearnerHost {
       this.#truncationEnd = 'impossible';
       return;
     }
-    this.isMemoryUnbacked = true;
+    this.isMemoryUnbacked = needsReload;
     this.isTruncating = true;
   }
 
   /** From storage: the truncation is durable, or turned out to be impossible. */
   onTruncated(done: boolean): void {
     this.isTruncating = false;
-    if (!done) {
+    if (!done || !this.isMemoryUnbacked) {
       this.isMemoryUnbacked = false;
-      this.#truncationEnd = 'impossible';
+      this.#truncationEnd = done ? 'done' : 'impossible';
       return;
     }
     this.server.reload(() => {
@@ -289,7 +304,7 @@ export class Learning extends RoleHost implements LearnerHost {
   }
 
   get writtenSince(): number {
-    return this.server.state.writtenSince;
+    return this.parts.tail.writtenSince;
   }
 
   keepHistory(): void {
@@ -389,24 +404,22 @@ export class Learning extends RoleHost implements LearnerHost {
     state.onLeader(this.leaderVersion > 0);
     state.assumeExact();
     this.stateCheck.onServing();
-    this.order = new LearnerSequencer(
-      this.server,
-      clients.requests,
-      this.learner,
-      this.leaderVersion,
-    );
-    this.commits = this.order;
+    const { requests, kept } = clients;
+    const order = new LearnerSequencer(this.server, requests, this.learner, this.leaderVersion);
+    this.order = order;
     if (this.#pressure === null) this.#beginHeadroomReports();
-    // The leader sees only the observer master, and would not report a session that left us.
-    if (this.#isBehindMaster && !this.order.claimsKept) {
-      this.closeKept('the observer master cannot keep sessions across a leader change');
-    }
-    if (clients.kept.isInElection && this.leaderVersion < Since.LEASES) {
-      this.closeKept('the new leader runs Apache ZooKeeper or an older Zabra');
-    }
+    this.screenKept();
+    kept.claim(order);
+    if (kept.isRejoining(this.upstream)) order.catchUp(() => this.#serve(order, epoch));
+    else this.#serve(order, epoch);
+  }
+
+  #serve(order: LearnerSequencer, epoch: number): void {
+    const { state } = this.server;
+    this.commits = order;
     // Start this first, so that observers are not sent back the results of our clients' requests.
-    this.#serveObservers(this.order, epoch);
-    this.serveClients(this.order, epoch);
+    this.#serveObservers(order, epoch);
+    this.parts.clients.kept.serve(order, this.upstream);
     this.#master.onServing();
     const seen = epochOf(state.lastProcessedZxid);
     this.log(
@@ -466,21 +479,6 @@ export class Learning extends RoleHost implements LearnerHost {
     return this.masterSid !== this.learner.leaderSid;
   }
 
-  /** The role has ended without a successor. Keeps the clients if that is safe (ADR 40). */
-  keepClients(): void {
-    const { order, learner } = this;
-    const { kept } = this.parts.clients;
-    if (order === null || kept.isHeld || this.server.config.keepClientsMs === 0) return;
-    // The leader does not see a session move between a follower's observers.
-    if (this.leaderVersion < Since.LEASES || this.#isBehindMaster) return;
-    if (this.campaign.hasOlderMember) return;
-    kept.keepThroughElection(order, learner.epoch);
-  }
-
-  override unanswered(): Unanswered {
-    return this.order?.takeUnanswered() ?? super.unanswered();
-  }
-
   takeTouches(): Uint8Array {
     if (this.order === null) return new Uint8Array(0);
     if (this.leaderVersion >= Since.LEASES) this.parts.clients.leases.closeIdle();
@@ -511,6 +509,13 @@ export class Learning extends RoleHost implements LearnerHost {
     this.#pressure?.tick();
     const doubt = this.stateCheck.tick();
     if (doubt !== null) this.leave(doubt);
+  }
+
+  /** A successor that stops answering is not worth the initLimit that an elected leader gets. */
+  watchSuccessor(): void {
+    const { serving, isWaitingForDisk, watch } = this.learner;
+    if (serving || isWaitingForDisk || watch.silentMs <= TRANSFER_MS_MAX) return;
+    this.leave('there is no leader after the leadership transfer');
   }
 
   /** The role has ended: disconnects observers and discards a partly received snapshot. */

@@ -5,7 +5,7 @@
  * following.
  */
 
-import { distinctHosts, OpCode } from '@zabra/protocol';
+import { distinctHosts, OpCode, ZXID_NONE } from '@zabra/protocol';
 import type { CommittedLog } from '../../zab/committed-log.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';
@@ -119,8 +119,8 @@ export class ObserverService implements ObserverMasterHost {
     return this.#role.server.state.openStream();
   }
 
-  openHistory(afterZxid: number, untilZxid: number): HistoryStream | null {
-    return this.#role.server.disk.openHistory(afterZxid, untilZxid);
+  openHistory(afterZxid: number, untilZxid: number, isPreferred: boolean): HistoryStream | null {
+    return this.#role.server.disk.openHistory(afterZxid, untilZxid, isPreferred);
   }
 
   openLog(afterZxid: number, readBytesMax: number): HistoryStream | null {
@@ -165,14 +165,27 @@ export class ObserverService implements ObserverMasterHost {
 
   onKeptSession(
     learner: LearnerOwner,
-    sessionHi: number,
-    sessionLo: number,
+    hi: number,
+    lo: number,
+    zxid: number,
     answer: (isItsOwn: boolean) => void,
   ): void {
-    const isOurs = this.#role.parts.clients.sessions.find(sessionHi, sessionLo) !== undefined;
-    if (isOurs || !this.sessions.keep(learner as LearnerHandler, sessionHi, sessionLo)) {
+    const observer = learner as LearnerHandler;
+    const own = this.#role.parts.clients.sessions.find(hi, lo);
+    const isTaken = (own !== undefined && !own.hasMoved) || this.#order.isContested(hi, lo);
+    // With a zxid, the leader decides. Our table may name an owner that the session has left.
+    if (isTaken || (!this.sessions.keep(observer, hi, lo) && zxid === ZXID_NONE)) {
       answer(false);
-    } else this.#order.keepFor(sessionHi, sessionLo, answer);
+      return;
+    }
+    own?.connection?.closeNow();
+    this.#order.keepFor(hi, lo, zxid, (isItsOwn) => {
+      const isStillThere = this.master.handlers.has(observer.link.id);
+      if (isItsOwn && isStillThere && !this.#order.isContested(hi, lo)) {
+        this.sessions.claim(observer, hi, lo);
+      }
+      answer(isItsOwn);
+    });
   }
 
   onTouch(sessionHi: number, sessionLo: number, timeoutMs: number): void {

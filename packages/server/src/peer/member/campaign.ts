@@ -137,9 +137,9 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
     return !config.initializeMarker && this.memberSids.some((sid) => this.histories.hasData(sid));
   }
 
-  /** Whether a member is known to run Apache ZooKeeper, or a Zabra without move records. */
+  /** Whether a member is known to run Apache ZooKeeper, or a Zabra that logs only some moves. */
   get hasOlderMember(): boolean {
-    const isOlder = (sid: number) => (this.#versions.get(sid) ?? Infinity) < Since.MOVE_RECORDS;
+    const isOlder = (sid: number) => (this.#versions.get(sid) ?? Infinity) < Since.ALL_MOVES;
     return this.memberSids.some(isOlder);
   }
 
@@ -148,11 +148,10 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
   }
 
   get ownHistory(): ToldHistory {
-    const { state, disk } = this.#parts.server;
+    const { disk } = this.#parts.server;
     if (this.#isEmpty) return { id: 0, since: SINCE_NEVER };
     if (disk.damage !== null) return this.#candidacy.damagedHistory(disk.damage.zxidMin);
-    const since = state.database.tree.writtenSince(state.lastProcessedZxid);
-    return { id: disk.origin.id, since };
+    return { id: disk.origin.id, since: this.#parts.tail.writtenSince };
   }
 
   /** An accepted epoch alone is not a history: the member may not have been synced yet. */
@@ -174,9 +173,10 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
   /** Enters LOOKING with a vote that covers everything in the log, and nothing more (S1). */
   look(): void {
     const { disk, state, stats } = this.#parts.server;
+    const { lastZxid } = this.#parts.tail;
     assert(
-      state.lastProcessedZxid === disk.lastLoggedZxid,
-      `Cannot vote: applied zxid ${state.lastProcessedZxid} != logged zxid ${disk.lastLoggedZxid}`,
+      lastZxid === disk.lastLoggedZxid,
+      `Cannot vote: zxid ${lastZxid} in memory != logged zxid ${disk.lastLoggedZxid}`,
     );
     stats.lookingCount++;
     this.#lookingSinceMs = this.nowMs();
@@ -194,14 +194,11 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
 
   /** If our history `id` has no client writes, finds a member with data from another history. */
   #strangerTo(id: number): number {
-    const { state, disk } = this.#parts.server;
-    const { lastProcessedZxid } = state;
-    if (disk.damage !== null) return SID_NONE;
-    const stranger = this.histories.strangerTo(id, lastProcessedZxid);
+    const { server, tail } = this.#parts;
+    if (server.disk.damage !== null) return SID_NONE;
+    const stranger = this.histories.strangerTo(id, tail.lastZxid);
     const isMember = stranger !== SID_NONE && this.memberSids.includes(stranger);
-    return isMember && state.database.tree.writtenSince(lastProcessedZxid) === 0
-      ? stranger
-      : SID_NONE;
+    return isMember && tail.writtenSince === 0 ? stranger : SID_NONE;
   }
 
   /**

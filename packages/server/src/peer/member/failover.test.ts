@@ -90,9 +90,9 @@ describe('a client that connects while there is no leader', () => {
     assert.ok(link.heard().includes('REQUEST ffffffffffffffff'), 'its createSession is forwarded');
   });
 
-  it('waits at most half a second, and never for the first role', () => {
+  it('waits at most a second, and never for the first role', () => {
     const fixture = orphan();
-    fixture.pass(300);
+    fixture.pass(800);
     const client = fixture.connect();
     client.greet({});
     fixture.pass(180);

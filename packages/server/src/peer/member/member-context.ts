@@ -12,6 +12,7 @@ import { Membership } from './membership.ts';
 import type { PeerLinks } from './peer-links.ts';
 import { QuorumListener } from './quorum-listener.ts';
 import { Reconfiguration } from './reconfiguration.ts';
+import { UnappliedTail } from './unapplied-tail.ts';
 
 export class MemberContext {
   readonly server: ServerContext;
@@ -21,6 +22,7 @@ export class MemberContext {
   readonly reconfiguration: Reconfiguration;
   readonly quorumListener: QuorumListener;
   readonly masters: LearnerMasters;
+  readonly tail: UnappliedTail;
 
   constructor(server: ServerContext, clients: Clients, links: PeerLinks, ensemble: EnsembleConfig) {
     const { sid, proposedEnsemble } = server.config;
@@ -32,5 +34,6 @@ export class MemberContext {
     this.quorumListener = new QuorumListener(server, this.membership);
     const { observerMasterPort } = server.config;
     this.masters = new LearnerMasters(this.membership, observerMasterPort, server.prng);
+    this.tail = new UnappliedTail(server, clients.kept);
   }
 }

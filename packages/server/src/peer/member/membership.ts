@@ -96,6 +96,11 @@ export class Membership {
     return String(voters) === String(verifier.voters) ? verifier : majorityOf(voters);
   }
 
+  /** Whether the committed configuration lists this server. */
+  get isListed(): boolean {
+    return memberOf(this.committed, this.sid) !== null;
+  }
+
   get isObserver(): boolean {
     return memberOf(this.committed, this.sid)?.role === 'observer';
   }

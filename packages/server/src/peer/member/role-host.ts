@@ -12,11 +12,7 @@ import type { TreeWitness } from '../../zab/testimony.ts';
 import type { CommitSink, ZabLimits } from '../../zab/zab-host.ts';
 import { zabLimits } from '../api/options.ts';
 import type { LogLevel } from '../api/ready.ts';
-import {
-  NOTHING_UNANSWERED,
-  type Unanswered,
-  type WriteSequencer,
-} from '../clients/write-sequencer.ts';
+import type { Upstream } from '../clients/kept-clients.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { Campaign } from './campaign.ts';
 import type { MemberContext } from './member-context.ts';
@@ -42,6 +38,8 @@ export abstract class RoleHost implements CommitSink {
    * than a role waits on behalf of kept clients.
    */
   isRestoring = false;
+  /** Whether a leadership transfer is ending the role. */
+  isHandedOver = false;
   readonly #onLeft: (reason: string) => void;
 
   constructor(
@@ -89,36 +87,27 @@ export abstract class RoleHost implements CommitSink {
   }
 
   onHandOver(successorSid: number, zxid: number): void {
-    const { server, reconfiguration, clients } = this.parts;
-    server.stats.handOverCount++;
-    reconfiguration.appoint(successorSid, zxid);
-    if (!this.isRestoring) clients.kept.keep(this.unanswered(), this.storage.currentEpoch);
+    this.server.stats.handOverCount++;
+    this.parts.reconfiguration.appoint(successorSid, zxid);
+    this.isHandedOver = true;
   }
 
-  /**
-   * Starts serving clients. Kept clients stay only if this term directly follows theirs; otherwise
-   * their sessions may have moved in between without this server being notified.
-   */
-  serveClients(order: WriteSequencer, epoch: number): void {
+  abstract get upstream(): Upstream;
+
+  /** Closes the kept clients if they cannot continue under this role's leader. */
+  screenKept(): void {
     const { kept } = this.parts.clients;
-    if ((kept.isKeeping || kept.isInElection) && epoch !== kept.keptEpoch + 1) {
-      this.closeKept(`this server may have missed events before it rejoined in epoch ${epoch}`);
-    }
-    kept.serve(order);
-  }
-
-  /** The client requests that were not ordered in this role. */
-  unanswered(): Unanswered {
-    return NOTHING_UNANSWERED;
+    const objection = kept.objectionTo(this.upstream, this.campaign.hasOlderMember);
+    if (objection !== null) this.closeKept(objection);
   }
 
   leave(reason: string): void {
     this.#onLeft(reason);
   }
 
-  /** Closes the clients that were kept during the change of leader. */
+  /** Closes the clients that were kept from the previous role. */
   closeKept(why: string): void {
-    if (this.parts.clients.kept.isHeld) this.parts.clients.closeAll(why);
+    if (this.parts.clients.kept.isKeeping) this.parts.clients.closeAll(why);
   }
 
   /** Applies a commit before serving starts. */

@@ -307,7 +307,7 @@ describe('TRUNC', () => {
 
 describe('a leader', () => {
   it('votes with its last logged zxid, even if that was never committed (S1)', () => {
-    const fixture = new MemberFixture();
+    const fixture = new MemberFixture({ keepClientsMs: 0 });
     memberWith(2, fixture);
     fixture.hangUp(fixture.link);
     const link = lead(fixture, makeZxid(1, 2), 1);

@@ -8,14 +8,13 @@
  *
  * 1. It stops handling quorum packets and client requests.
  * 2. It syncs the transaction log.
- * 3. It makes the in-memory state match the log.
+ * 3. It makes the in-memory state match the log, except for the `UnappliedTail`.
  */
 
 import { epochOf, ServerState, SID_NONE } from '@zabra/protocol';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import { isRestorePacket } from '../../zab/own-packets.ts';
 import type { Packet } from '../../zab/packet.ts';
-import type { Proposal } from '../../zab/proposal.ts';
 import type { Vote } from '../../zab/vote.ts';
 import type { Role } from '../api/peer-status.ts';
 import type { Ready } from '../api/ready.ts';
@@ -41,10 +40,8 @@ import { EnsembleRestore } from './ensemble-restore.ts';
 import { LoneRestore } from './lone-restore.ts';
 import { announceLongTurn } from './long-turn.ts';
 
-/** How long clients are kept during a leadership transfer before an election is needed. */
-const HAND_OVER_MS_MAX = 1000;
 /** How long connecting clients may wait for the next role after a serving role has ended. */
-const CONNECT_WAIT_MS = 500;
+const CONNECT_WAIT_MS = 1000;
 /** Once a turn has run this long, the learners are warned. */
 const SLOW_TURN_MS = 300;
 
@@ -65,8 +62,8 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   /** The token of the pending `settle`; 0 unless a role is being left. */
   #settleToken = 0;
   #reloadAfterSettling = false;
-  /** Proposals that the last role logged but did not apply. The next vote covers them (S1). */
-  #unapplied: readonly Proposal[] = [];
+  /** Whether a leadership transfer, rather than an election, chose the leader of this role. */
+  #isTransferred = false;
   /** A truncation by the previous role is in progress; settling waits for it. */
   #isTruncating = false;
   /** When to start the next election; -1 if none is scheduled. */
@@ -213,11 +210,12 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   }
 
   onTruncated(done: boolean): void {
+    if (done) this.#parts.tail.discard();
     if (this.#role instanceof Learning) {
       this.#role.onTruncated(done);
       return;
     }
-    // The role ended during a truncation, so what remains must be reloaded.
+    // The role ended during a truncation, which had to finish first.
     this.#isTruncating = false;
     this.#settle();
   }
@@ -251,7 +249,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.restore.tick();
     this.#role?.tick();
     if (this.#role instanceof Leading) this.#makeWay(this.#role);
-    if (this.#parts.clients.kept.keptMs() > HAND_OVER_MS_MAX) this.#giveUpHandOver();
+    else if (this.#isTransferred) this.#role?.watchSuccessor();
   }
 
   #checkPreVote(): void {
@@ -271,13 +269,6 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.#leave(`server ${stranger} has data, and no client has written to this server`);
   }
 
-  /** The designated successor did not become leader. */
-  #giveUpHandOver(): void {
-    const reason = 'there is no leader after the leadership transfer';
-    if (this.#role !== null && this.#role.order === null) this.#leave(reason);
-    else this.#parts.clients.closeAll(reason);
-  }
-
   /**
    * Before shutdown, transfers leadership if there is a successor, or else ends the term after the
    * outstanding proposals. True if either has started.
@@ -293,7 +284,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   /** A leadership transfer is in progress, or has not produced a new leader yet. */
   get isLeavingLead(): boolean {
     if (this.#role instanceof Leading) return this.#role.leader.isHandingOver;
-    return this.#parts.clients.kept.isKeeping;
+    return this.#parts.clients.kept.isInTransfer;
   }
 
   /** Transfers leadership to another member; false if that is not possible. */
@@ -317,8 +308,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.#stopping = true;
     this.restore.stop();
     if (this.#role !== null) this.#leave('this server is stopping');
-    if (this.#parts.clients.kept.isInElection)
-      this.#parts.clients.closeAll('this server is stopping');
+    if (this.#parts.clients.kept.isKeeping) this.#parts.clients.closeAll('this server is stopping');
     this.campaign.stop();
     this.#parts.quorumListener.close();
   }
@@ -387,11 +377,12 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     if (role === null) return;
     this.#role = null;
     const now = this.#server.nowMs();
-    this.#unapplied = [...role.unapplied()];
-    const hasServed = role.order !== null;
+    this.#parts.tail.add(role.unapplied());
+    const { order, isHandedOver } = role;
+    const hasServed = order !== null;
+    this.#isTransferred = isHandedOver && !role.isRestoring;
     this.campaign.silence(hasServed);
     this.#backoff.onOver(hasServed, now);
-    const isHandedOver = this.#parts.clients.kept.takeEnd();
     this.#server.log(
       isHandedOver || this.#stopping || this.#isGoing ? 'info' : 'warn',
       'QuorumPeer',
@@ -413,14 +404,18 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     const { appointment } = this.#parts.reconfiguration;
     // A client whose reconfiguration ends this role must still get its reply.
     const isGraceful = appointment !== null || this.#isGoing || this.#stopping;
-    const isKept = isHandedOver || (!isGraceful && this.#keepsClients(role));
-    if (!isKept) this.#parts.clients.closeAll(reason, isGraceful);
+    const { clients } = this.#parts;
+    const isKept =
+      this.#mayKeepClients(role) &&
+      (order === null
+        ? clients.kept.isKeeping
+        : clients.kept.keep(role.upstream, order.unanswered, isHandedOver));
+    if (!isKept) clients.closeAll(reason, isGraceful);
     if (appointment?.leaderSid === this.sid) this.#parts.quorumListener.open();
-    if (hasServed && !this.#stopping) this.#parts.clients.awaitRole(now + CONNECT_WAIT_MS);
+    if (hasServed && !this.#stopping) clients.awaitRole(now + CONNECT_WAIT_MS);
     this.#server.state.discardPending();
     if (this.#server.isLoading) {
-      this.#reloadAfterSettling = false;
-      this.#server.reload(() => this.#lookSoon());
+      this.#reload();
     } else if (role.divergence !== null) {
       this.#reloadAfterSettling = true;
       this.#settleToken = this.#server.disk.condemn(role.divergence);
@@ -429,13 +424,18 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     }
   }
 
-  /** Whether clients wait for the next leader. They cannot if the state must be reloaded. */
-  #keepsClients(role: Leading | Learning): boolean {
-    if (this.#reloadAfterSettling || this.#server.isLoading || role.divergence !== null) {
-      return false;
-    }
-    if (role instanceof Learning) role.keepClients();
-    return this.#parts.clients.kept.isInElection;
+  /** Clients cannot wait if this server is going away, or if its state must be replaced. */
+  #mayKeepClients({ divergence, isRestoring }: Leading | Learning): boolean {
+    const { membership, reconfiguration } = this.#parts;
+    const isRemoved = reconfiguration.appointment !== null && !membership.isListed;
+    if (isRemoved || this.#isGoing || this.#stopping || isRestoring) return false;
+    return !this.#reloadAfterSettling && !this.#server.isLoading && divergence === null;
+  }
+
+  #reload(): void {
+    this.#reloadAfterSettling = false;
+    this.#parts.tail.discard();
+    this.#server.reload(() => this.#lookSoon());
   }
 
   #settle(): void {
@@ -445,21 +445,12 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   /** The log is on disk: brings memory up to date with it, then allows voting. */
   #onSettled(): void {
     this.#settleToken = 0;
-    const { state, disk, committedLog } = this.#server;
+    const { disk } = this.#server;
     if (this.#reloadAfterSettling) {
-      this.#reloadAfterSettling = false;
-      this.#server.reload(() => this.#lookSoon());
+      this.#reload();
       return;
     }
-    const { kept } = this.#parts.clients;
-    for (const entry of this.#unapplied) {
-      if (kept.isInElection) kept.apply(entry);
-      else state.replay(entry.buffer, entry.start, entry.end);
-      committedLog.add(entry);
-    }
-    this.#unapplied = [];
-    // A leader's zxid of a new epoch exists in memory only (T14).
-    state.lastProcessedZxid = disk.lastLoggedZxid;
+    this.#parts.tail.applyForVote();
     // Vote with the epoch of the last logged transaction, as after a restart (`settleEpochs`).
     const epoch = epochOf(disk.lastLoggedZxid);
     if (epoch > disk.currentEpoch) this.#settleToken = disk.storeCurrentEpoch(epoch);

@@ -78,7 +78,7 @@ export class PeerView implements AdminView, MetricView {
       phase: this.server.isLoading ? 'recovery' : (member?.phase ?? 'broadcast'),
       serving: this.serving,
       isInSync: this.serving && this.#isLeaderHeard,
-      keepsClients: this.#clients.kept.isKeeping,
+      keepsClients: this.#clients.kept.isInTransfer,
       readOnly: this.isReadOnly,
       recovered,
       configVersion: member?.membership.committed.version ?? 0,

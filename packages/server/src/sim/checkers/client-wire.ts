@@ -29,6 +29,8 @@ export class ClientLine {
   /** Null until the server has granted a session, and in read-only mode. */
   session: string | null = null;
   timeoutMs = 0;
+  /** When the server granted the session. */
+  greetedMs = 0;
   readCount = 0;
   answerCount = 0;
   /** The bytes read so far of the next frame's length, and what is missing of the current frame. */
@@ -65,6 +67,9 @@ export class ClientWire {
   undeclared: readonly number[] = [];
   /** Called when the expiry of a session is committed. */
   onExpired: (session: string) => void = () => undefined;
+  /** Called when a server sends on, or closes, a connection that has a session. */
+  onAnswered: (line: ClientLine) => void = () => undefined;
+  onClosed: (line: ClientLine) => void = () => undefined;
   readonly #lines = new Map<Endpoint, ClientLine>();
   readonly #expired = new Set<string>();
   /** By sid, the time of the last turn. */
@@ -102,8 +107,14 @@ export class ClientWire {
       if (line.answerCount === 0 || r.int() !== Xid.NOTIFICATION) line.answerCount++;
     }
     const { session } = line;
+    if (session !== null) this.onAnswered(line);
     const isWrong = session !== null && this.#expired.has(session) && this.#hasLeases(sid);
     expectThat(!isWrong, CONFIRMED, () => `server ${sid} answers session ${session}`);
+  }
+
+  onClosing(at: Endpoint): void {
+    const line = this.#lines.get(at);
+    if (line !== undefined && line.session !== null && line.isOpen) this.onClosed(line);
   }
 
   onCommitted({ session, header }: Txn): void {
@@ -143,7 +154,8 @@ export class ClientWire {
     if (!RESPONSE_BYTES.includes(r.remaining())) return;
     const { timeoutMs, sessionHi, sessionLo, readOnly } = readConnectResponse(r);
     if (timeoutMs === 0 || readOnly === true) return;
-    Object.assign(line, { sid, timeoutMs, session: sessionKey(sessionHi, sessionLo) });
+    const greetedMs = line.endpoint.connection.net.clock.nowUs / 1000;
+    Object.assign(line, { sid, timeoutMs, greetedMs, session: sessionKey(sessionHi, sessionLo) });
   }
 
   #hasLeases(sid: number): boolean {

@@ -229,10 +229,12 @@ export class Ledger {
     expectThat(txn !== undefined, GAPLESS, () => `${where()}, which was never proposed`);
     this.#expectFirst(txn);
     const issued = this.#findRequest(txn.session, txn.header.cxid);
-    if (issued !== null) this.#meet(issued, txn);
+    // An observer's previous master may forward a copy of a write, which the leader must refuse.
+    const isCopy = txn.err === ErrorCode.SESSIONMOVED && issued?.txn !== null;
+    if (issued !== null && !isCopy) this.#meet(issued, txn);
     this.configurations.onCommitted(zxid);
     const stats = this.model.apply(txn);
-    if (issued !== null) issued.stats = stats;
+    if (issued !== null && !isCopy) issued.stats = stats;
     this.#committed.push({ zxid, digest: this.model.digest });
     // A diverged leader predicts correct digests while its earlier writes are pending.
     const isStale = epochOf(zxid) === this.model.divergedEpoch && txn.digest === this.model.digest;
@@ -240,10 +242,10 @@ export class Ledger {
     this.#onCommitted(txn);
   }
 
-  #expectFirst({ zxid, session, header: { type, cxid } }: Txn): void {
+  #expectFirst({ zxid, session, err, header: { type, cxid } }: Txn): void {
     // Transactions that the server generates have no identifying cxid.
     if (type === OpCode.createSession || type === OpCode.closeSession) return;
-    if (cxid === MOVE_RECORD_XID) return;
+    if (cxid === MOVE_RECORD_XID || err === ErrorCode.SESSIONMOVED) return;
     const key = `${session}/${cxid}`;
     expectThat(!this.#met.has(key), ONCE, () => `${zxidToHex(zxid)} repeats ${key}`);
     this.#met.add(key);

@@ -4,10 +4,17 @@
  * of `sync` observe every episode.
  */
 
-import { CreateRequest } from '@zabra/client/session';
+import { CreateRequest, ReconfigRequest } from '@zabra/client/session';
 import { CreateMode, OPEN_ACL_UNSAFE, OpCode } from '@zabra/protocol';
 import { expectThat } from '../checkers/violation.ts';
-import { hostOf, QUORUM_PORT } from '../world/member-config.ts';
+import {
+  CLIENT_PORT,
+  ELECTION_PORT,
+  hostOf,
+  OBSERVER_MASTER_PORT,
+  QUORUM_PORT,
+  QUORUM_PORTS,
+} from '../world/member-config.ts';
 import type { Resident } from './resident.ts';
 import type { Stage } from './stage.ts';
 
@@ -18,6 +25,7 @@ const REPLACED = 'A quorum replaces a lost leader within failureDetectionMs plus
 const CLIENTS_KEPT = 'The clients of a quorum stay connected while it replaces the leader';
 const UNDISTURBED = 'A member that is alone in its suspicion disturbs nobody';
 const ANY_INTERVAL = 'A client that pings within its timeout keeps its connection';
+const RECONFIGURES = 'A healthy ensemble commits a reconfiguration';
 const STOPS = 'A planned stop ends';
 
 /** How far the members' clocks may be ahead of the simulated time, as a factor. */
@@ -192,17 +200,6 @@ function split(stage: Stage, voters: readonly number[], msMin: number): number {
   return msMin + prng.below(stage.syncLimitMs);
 }
 
-/**
- * The members whose log ends before a snapshot that one of these voters has received. If that voter
- * becomes the leader, it must send them a snapshot too. In a healthy ensemble, only an epoch
- * without transactions leaves members at such different zxids.
- */
-function behindSnapshots({ ensemble, sids }: Stage, voters: readonly number[]): number[] {
-  const { durability } = ensemble.checkers;
-  const newest = Math.max(...voters.map((sid) => durability.history(sid).snapshotZxid));
-  return sids.filter((sid) => durability.history(sid).lastZxid < newest);
-}
-
 function lostLeader(stage: Stage): void {
   const { prng, leaderSid, verifier, plan } = stage;
   const followers = othersThan(verifier.voters, leaderSid);
@@ -211,7 +208,7 @@ function lostLeader(stage: Stage): void {
   const isSplit = prng.chance(1, 3) && far.length > 1 && isQuorum(stage, far);
   const voters = isSplit ? far : followers;
   const limitMs = plan.failureDetectionMs + 1000;
-  const behind = behindSnapshots(stage, voters);
+  const behind = stage.behindSnapshots(voters);
   const before = new Witness(stage);
   const ms = isSplit ? split(stage, voters, limitMs) : lose(stage, leaderSid, limitMs);
   const untilMs = stage.nowMs + ms;
@@ -226,12 +223,7 @@ function lostLeader(stage: Stage): void {
   }
   stage.run(Math.max(0, untilMs - stage.nowMs));
   stage.recover();
-  // A voter without weight cannot lead, so it may have to discard the end of its log.
-  const kept = othersThan(
-    plan.hasObserverMasters || isSplit ? voters : stage.sids,
-    leaderSid,
-    ...behind,
-  ).filter((sid) => verifier.weightOf(sid) > 0 || !verifier.isVoter(sid));
+  const kept = othersThan(isSplit ? voters : stage.sids, leaderSid, ...behind);
   if (hasQuorum) before.expectConnected(CLIENTS_KEPT, kept, limitMs);
 }
 
@@ -275,10 +267,76 @@ function reset(stage: Stage): void {
     connection.darken();
     connection.dialler.close('ECONNRESET');
   }
-  const untilUs = stage.clock.nowUs + 1_000_000;
-  for (const resident of stage.residents) resident.work(100_000, untilUs);
+  hurry(stage, 1000);
   stage.run(1000);
   stage.recover();
+}
+
+/** Every client keeps requests in flight for a while. */
+function hurry({ residents, clock, prng }: Stage, ms: number): void {
+  const everyUs = prng.pick([20_000, 200_000]);
+  for (const resident of residents) resident.work(everyUs, clock.nowUs + ms * 1000);
+}
+
+/** Some links between members break while requests are in flight. The leader stays. */
+function brokenLinks(stage: Stage): void {
+  const { prng } = stage;
+  hurry(stage, 500);
+  for (let count = 1 + prng.below(3); count > 0; count--) {
+    stage.run(prng.below(150));
+    const links = [...stage.net.connections].filter(({ acceptor }) => isReplication(acceptor.port));
+    if (links.length === 0) continue;
+    const link = prng.pick(links);
+    stage.note(`the link from ${link.dialler.host} to ${link.acceptor.host} breaks`);
+    link.cut(prng.below(50_000), prng.below(50_000));
+  }
+  stage.recover();
+}
+
+function isReplication(port: number): boolean {
+  return port === OBSERVER_MASTER_PORT || QUORUM_PORTS.some((one) => one === port);
+}
+
+/** The leader is away for a few seconds, with writes in flight, and then rejoins. */
+function absentLeader(stage: Stage): void {
+  const { prng, leaderSid, sids } = stage;
+  const what = prng.pick(['is paused', 'is paused', 'is cut off', 'is cut off', 'loses its links']);
+  const ms = 500 + prng.below(stage.syncLimitMs * (what === 'is paused' ? 0.75 : 0.45));
+  hurry(stage, prng.pick([300, 2500]));
+  stage.run(prng.below(100));
+  stage.note(`server ${leaderSid} ${what} for ${ms} ms`);
+  if (what === 'is paused') stage.server(leaderSid).pause(ms * 1000);
+  else if (what === 'is cut off') stage.separate([leaderSid], sids);
+  else
+    for (const link of stage.net.connections) if (isReplication(link.acceptor.port)) link.darken();
+  stage.run(ms);
+  stage.recover();
+}
+
+/** A reconfiguration removes the leader or moves its quorum port. Another one undoes that. */
+function reconfigureLeader(stage: Stage): void {
+  const { prng, leaderSid, plan } = stage;
+  if (plan.changes.everyUs === 0) return absentLeader(stage);
+  const host = hostOf(leaderSid);
+  const lineWith = (port: number): string =>
+    `server.${leaderSid}=${host}:${port}:${ELECTION_PORT}:participant;${host}:${CLIENT_PORT}`;
+  const isRemoved = prng.chance(1, 2);
+  stage.note(`server ${leaderSid} ${isRemoved ? 'is removed' : 'gets another quorum port'}`);
+  if (isRemoved) stage.disconnections.leaving.add(leaderSid);
+  const [joining, leaving] = isRemoved ? [null, `${leaderSid}`] : [lineWith(QUORUM_PORTS[1]), null];
+  for (const request of [
+    new ReconfigRequest(joining, leaving, null, -1),
+    new ReconfigRequest(lineWith(QUORUM_PORT), null, null, -1),
+  ]) {
+    const { configurations } = stage.ensemble.checkers;
+    const { latest } = configurations;
+    hurry(stage, 300);
+    stage.run(prng.below(100));
+    prng.pick(stage.residents).ask(request);
+    const isDone = stage.runUntil(() => configurations.latest !== latest, stage.syncLimitMs);
+    expectThat(isDone, RECONFIGURES, () => stage.describe());
+    stage.recover();
+  }
 }
 
 /** A member is stopped on purpose while its clients are busy. */
@@ -293,6 +351,7 @@ function stop(stage: Stage): void {
   stage.run(prng.below(50));
   stage.note(`server ${sid} is stopped`);
   const lines = clientWire.linesOf(sid);
+  stage.disconnections.leaving.add(sid);
   stage.server(sid).stop();
   const hasEnded = stage.runUntil(() => !stage.server(sid).isRunning, stage.syncLimitMs);
   expectThat(hasEnded, STOPS, () => stage.describe());
@@ -301,6 +360,16 @@ function stop(stage: Stage): void {
   stage.recover();
 }
 
-export const EPISODES = { stall, slowLinks, lostLeader, lostLearner, reset, stop };
+export const EPISODES = {
+  stall,
+  slowLinks,
+  lostLeader,
+  absentLeader,
+  reconfigureLeader,
+  lostLearner,
+  reset,
+  brokenLinks,
+  stop,
+};
 
 export type EpisodeName = keyof typeof EPISODES;

@@ -73,6 +73,20 @@ const EDITS: readonly Omit<Mutation, 'seeds' | 'hasTiming'>[] = [
     property: /A read after a sync/,
   },
   {
+    rule: 'A member that must truncate its log keeps its clients',
+    file: 'peer/member/unapplied-tail.js',
+    find: 'this.#kept.isKeeping ? configZxid',
+    replace: 'false ? configZxid',
+    property: /only for a stated reason/,
+  },
+  {
+    rule: 'A member that keeps clients is synchronized without a snapshot',
+    file: 'zab/leader/synchronization.js',
+    find: 'return appliedZxid > 0 &&',
+    replace: 'return false &&',
+    property: /only for a stated reason/,
+  },
+  {
     rule: 'A planned stop waits for the replies',
     file: 'peer/graceful-shutdown.js',
     find: 'elapsedMs < this.#answerMsMax',

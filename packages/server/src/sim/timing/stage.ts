@@ -15,6 +15,7 @@ import { ensembleOf, hostOf } from '../world/member-config.ts';
 import type { Plan } from '../world/plan.ts';
 import type { SimClock } from '../world/sim-clock.ts';
 import { SimNet } from '../world/sim-net.ts';
+import { Disconnections } from './disconnections.ts';
 import { Pinger } from './pinger.ts';
 import { Resident, type ResidentWorld } from './resident.ts';
 
@@ -44,6 +45,7 @@ export class Stage {
   readonly sids: readonly number[];
   readonly residents: Resident[] = [];
   readonly pingers: Pinger[] = [];
+  readonly disconnections: Disconnections;
   readonly #trace: Trace;
   readonly #expired = new Set<string>();
   #mortalCount = 0;
@@ -62,6 +64,45 @@ export class Stage {
       const holder = this.residents.find((one) => one.isConnected && one.session === session);
       expectThat(holder === undefined, HOLDERS, () => `client ${holder?.id} has ${session}`);
     };
+    this.disconnections = new Disconnections(plan);
+  }
+
+  /** From now on, no member may close the connection of a resident without a reason. */
+  #watchDisconnections(): void {
+    const { clientWire } = this.ensemble.checkers;
+    this.ensemble.listener = {
+      onEvent: ({ sid }, { message }) => this.disconnections.onLogged(sid, message, this.nowMs),
+    };
+    clientWire.onAnswered = (line) => this.disconnections.onAnswered(line, this.nowMs);
+    clientWire.onClosed = (line) => {
+      const status = this.status(line.sid);
+      const isOfResident = this.residents.some(({ session }) => session === line.session);
+      // A client that has given up on the connection has closed its own end.
+      if (status === null || !isOfResident || line.endpoint.other.owner === null) return;
+      this.disconnections.onClosed(line, status, this.nowMs);
+    };
+  }
+
+  /** Runs an episode, which must end with `recover`. */
+  play(episode: (stage: Stage) => void): void {
+    const { disconnections, sids } = this;
+    disconnections.troubleSinceMs = this.nowMs;
+    for (const sid of this.behindSnapshots(sids)) disconnections.behindSnapshots.add(sid);
+    episode(this);
+    disconnections.troubleSinceMs = null;
+    disconnections.leaving.clear();
+    disconnections.behindSnapshots.clear();
+  }
+
+  /**
+   * The members whose log ends before a snapshot that one of these members has received. If that
+   * one becomes the leader, it must send them a snapshot too. In a healthy ensemble, only an epoch
+   * without transactions leaves members at such different zxids.
+   */
+  behindSnapshots(sids: readonly number[]): number[] {
+    const { durability } = this.ensemble.checkers;
+    const newest = Math.max(...sids.map((sid) => durability.history(sid).snapshotZxid));
+    return this.sids.filter((sid) => durability.history(sid).lastZxid < newest);
   }
 
   get nowMs(): number {
@@ -103,6 +144,7 @@ export class Stage {
       this.pingers.push(new Pinger(world, sid, timeoutMs, everyUs));
     }
     this.recover();
+    this.#watchDisconnections();
   }
 
   /** Starts the servers, each with one busy client. */

@@ -5,7 +5,7 @@
  */
 
 import type { Prng } from '@zabra/protocol';
-import { drawHierarchy } from '../world/hierarchy.ts';
+import { drawHierarchy, MAJORITIES } from '../world/hierarchy.ts';
 import { drawPlan, HEALTHY_DISK, HEALTHY_NET, HEALTHY_PACE, type Plan } from '../world/plan.ts';
 
 /** Linux retransmits after 200 ms plus about one round trip, and gives up after 15 minutes. */
@@ -19,11 +19,12 @@ export function drawTimingPlan(prng: Prng): Plan {
   const voterCount = prng.pick([3, 3, 5]);
   const tickTimeMs = prng.pick([1000, 2000, 2000]);
   const latencyUsMin = prng.pick([100, 1000, 15_000]);
+  const hierarchy = drawHierarchy(prng, voterCount);
   return {
     ...drawn,
     voterCount,
     observerCount: prng.pick([0, 0, 1, 2]),
-    hierarchy: drawHierarchy(prng, voterCount),
+    hierarchy,
     undeclared: [],
     tickTimeMs,
     initLimitTicks: 10,
@@ -31,12 +32,15 @@ export function drawTimingPlan(prng: Prng): Plan {
     failureDetectionMs: prng.pick([1000, 1500, 1500]),
     zxidsPerEpoch: 1_000_000,
     snapCount: 100_000,
-    commitLogCount: 500,
+    // With a short one, a member that was away is synchronized from the log files.
+    commitLogCount: prng.pick([500, 500, 5]),
+    snapshotSizeFactor: 0.33,
     backlogBytesMax: Number.POSITIVE_INFINITY,
     autopurgeIntervalMs: 0,
     leaderServes: true,
     emptyNeedsAllVoters: false,
-    changes: { everyUs: 0, spareCount: 0 },
+    // This only enables reconfiguration. The episodes make the changes.
+    changes: { everyUs: hierarchy === MAJORITIES ? prng.below(2) : 0, spareCount: 0 },
     localSessions: prng.pick(['none', 'none', 'none', 'upgrading'] as const),
     readOnlyAfterMs: -1,
     net: {

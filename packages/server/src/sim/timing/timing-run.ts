@@ -25,7 +25,12 @@ const DRAWN: readonly EpisodeName[] = [
   'lostLeader',
   'lostLearner',
   'lostLearner',
+  'absentLeader',
+  'absentLeader',
+  'absentLeader',
+  'reconfigureLeader',
   'reset',
+  'brokenLinks',
   'stop',
 ];
 
@@ -43,13 +48,13 @@ export function simulateTiming(seed: number, listener: TraceListener | null): Ti
   const clock = new SimClock();
   const trace = new Trace(clock, listener);
   const stage = new Stage(plan, prng, clock, trace);
-  const counts = { stall: 0, slowLinks: 0, lostLeader: 0, lostLearner: 0, reset: 0, stop: 0 };
+  const counts = Object.fromEntries(DRAWN.map((name) => [name, 0])) as Record<EpisodeName, number>;
   const failure = failureOf(() => {
     stage.open();
     for (let count = 0; count < EPISODE_COUNT; count++) {
       const name = prng.pick(DRAWN);
       counts[name]++;
-      EPISODES[name](stage);
+      stage.play(EPISODES[name]);
     }
   });
   const simulatedMs = stage.nowMs;

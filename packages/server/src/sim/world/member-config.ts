@@ -142,7 +142,7 @@ export function peerConfig(
     followersCommit: true,
     electionConnectTimeoutMs: 5000,
     failureDetectionMs: plan.failureDetectionMs,
-    keepClientsMs: 1000,
+    keepClientsMs: Number.POSITIVE_INFINITY,
     zxidsPerEpoch: plan.zxidsPerEpoch,
     backlogBytesMax: plan.backlogBytesMax,
     electionBindRetries: 3,

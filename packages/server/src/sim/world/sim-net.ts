@@ -111,12 +111,14 @@ export class Endpoint {
    * trigger a reset, which may destroy data sent earlier.
    */
   endGently(): void {
+    this.connection.net.onClosing(this);
     this.owner = DEAF;
     this.pipe?.send('end');
   }
 
   /** Resets the connection and drops unsent data. The owner gets no more callbacks. */
   destroy(): void {
+    this.connection.net.onClosing(this);
     this.owner = null;
     this.pipe?.sendLast('reset');
   }
@@ -195,6 +197,8 @@ export class SimNet {
   onSent: OnSent = () => undefined;
   /** Called when a server's state machine receives bytes from a client. */
   onRead: (at: Endpoint, bytes: Uint8Array) => void = () => undefined;
+  /** Called before the owner of an endpoint closes it with `destroy` or `endGently`. */
+  onClosing: (at: Endpoint) => void = () => undefined;
   options: NetOptions;
   readonly #prng: Prng;
   readonly #listeners = new Map<string, OnAccept>();

@@ -155,11 +155,9 @@ export class LeaderBroadcast {
     if (isUsedUp) this.#owner.leave('the zxid counter is exhausted');
   }
 
-  /** A session has moved away from `owner`. Returns true if `owner` relies on move records. */
-  onSessionMoved(owner: object, sessionHi: number, sessionLo: number): boolean {
-    if (!(owner instanceof LearnerHandler)) return false;
-    owner.onSessionMoved(sessionHi, sessionLo);
-    return owner.has(Since.MOVE_RECORDS);
+  /** A session has moved away from `owner`. */
+  onSessionMoved(owner: object, sessionHi: number, sessionLo: number): void {
+    if (owner instanceof LearnerHandler) owner.onSessionMoved(sessionHi, sessionLo);
   }
 
   /** Proposals that are not committed, oldest first; all of them are in our log. */

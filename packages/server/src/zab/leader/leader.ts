@@ -23,9 +23,9 @@ import {
   readAckEpochData,
   ZXID_NONE,
 } from '@zabra/protocol';
-import { ZABRA_VERSION } from '../declaration.ts';
+import { Since, ZABRA_VERSION } from '../declaration.ts';
 import { EPOCH_UNKNOWN } from '../election/claimed-epochs.ts';
-import { encodeLeaderInfo } from '../learner-info.ts';
+import { encodeLeaderInfo, readAppliedZxid } from '../learner-info.ts';
 import { OwnPacket } from '../own-packets.ts';
 import { type Packet, readData } from '../packet.ts';
 import { hasQuorumOfAll } from '../quorum-verifier.ts';
@@ -327,6 +327,7 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
       return;
     }
     handler.lastZxid = zxid;
+    if (handler.has(Since.APPLIED_ZXID)) handler.appliedZxid = readAppliedZxid(r);
     handler.state = 'synced-wait';
     if (!this.#discovery.onEpochAck(handler.sid, currentEpoch, zxid, this.#abstains(handler))) {
       this.drop(handler, 'its history is ahead of ours');

@@ -66,21 +66,22 @@ export class SnapshotBody implements LearnerBody {
 export class HistoryBody implements LearnerBody {
   readonly isSnapshot = false;
   failure = '';
-  readonly #stream: HistoryStream;
+  /** Null once the transactions come from memory. */
+  #stream: HistoryStream | null;
   readonly #memory: readonly Proposal[];
-  #isInMemory = false;
-  #index = 0;
+  #index: number;
 
-  /** `history` is not empty, and `stream` reaches its oldest transaction. */
-  constructor(stream: HistoryStream, history: CommittedLog) {
+  /** `stream`, if any, reaches the oldest transaction of `history`, and `from` is then 0. */
+  constructor(stream: HistoryStream | null, history: CommittedLog, from: number) {
     this.#stream = stream;
+    this.#index = from;
     this.#memory = Array.from({ length: history.length }, (_, index) => history.at(index));
   }
 
   advance(link: PacketLink): BodyStep {
     let step: BodyStep = 'waits';
     while (link.unsentBytes < UNSENT_BYTES_MAX) {
-      if (this.#isInMemory) {
+      if (this.#stream === null) {
         const proposal = this.#memory[this.#index++];
         if (proposal === undefined) return 'done';
         send(link, proposal);
@@ -95,7 +96,7 @@ export class HistoryBody implements LearnerBody {
   }
 
   close(): void {
-    this.#stream.close();
+    this.#stream?.close();
   }
 
   #passOn(link: PacketLink, stream: HistoryStream): boolean {
@@ -103,7 +104,7 @@ export class HistoryBody implements LearnerBody {
     if (stream.zxid < meetingZxid) {
       send(link, stream);
     } else if (stream.zxid === meetingZxid) {
-      this.#isInMemory = true;
+      this.#stream = null;
       stream.close();
     } else {
       const found = `the log has zxid 0x${zxidToHex(stream.zxid)}`;

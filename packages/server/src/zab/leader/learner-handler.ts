@@ -68,6 +68,8 @@ export class LearnerHandler implements LearnerOwner, FedLearner {
   acceptedEpoch = 0;
   /** Last zxid the learner reported in ACKEPOCH. */
   lastZxid = 0;
+  /** See `LearnerHost.appliedZxid`. */
+  appliedZxid: number = ZXID_NONE;
   /** The learner's last zxid if a DIFF preserves its whole history; otherwise -1. */
   keptZxid = -1;
   /** Highest proposal it has acknowledged; acknowledgements arrive in zxid order. */
@@ -252,8 +254,7 @@ export class LearnerHandler implements LearnerOwner, FedLearner {
   }
 
   /** `zxid` is the DIFF's zxid. The body closes its source. */
-  startHistory(zxid: number, matchPoint: Uint8Array | null, body: LearnerBody): void {
-    this.link.send(PacketType.DIFF, zxid, matchPoint);
+  startHistory(body: LearnerBody): void {
     this.#body = body;
     this.search = null;
   }

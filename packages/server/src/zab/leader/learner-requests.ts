@@ -191,7 +191,7 @@ export class LearnerRequests {
     this.#host.onRevalidate(handler, hi, lo, timeoutMs, answer);
   }
 
-  #onKeptSession(handler: LearnerHandler, { buffer, start, end }: Packet): void {
+  #onKeptSession(handler: LearnerHandler, { zxid, buffer, start, end }: Packet): void {
     if (start < 0 || end - start < SESSION_BYTES) {
       this.#owner.drop(handler, 'its KEPT_SESSION is too short');
       return;
@@ -200,6 +200,6 @@ export class LearnerRequests {
     r.long();
     const { hi, lo } = r;
     const answer = (valid: boolean): void => handler.sayValid(hi, lo, valid);
-    this.#host.onKeptSession(handler, hi, lo, answer);
+    this.#host.onKeptSession(handler, hi, lo, zxid, answer);
   }
 }

@@ -4,14 +4,14 @@
  * and a follower does it for its observers.
  */
 
-import { PacketType, zxidToHex } from '@zabra/protocol';
+import { PacketType, ZXID_NONE, zxidToHex } from '@zabra/protocol';
 import type { CommittedLog } from '../committed-log.ts';
 import { Since } from '../declaration.ts';
 import { matchPointIn } from '../match-point.ts';
 import type { LeaderHost, SyncKind } from '../zab-host.ts';
 import { HistoryBody } from './learner-body.ts';
 import type { LearnerHandler } from './learner-handler.ts';
-import { planSync, SNAP_PLAN, type SyncPlan } from './synchronization.ts';
+import { keepsClients, planSync, SNAP_PLAN, type SyncPlan } from './synchronization.ts';
 
 /** The limit on concurrent snapshot transfers. Voters are exempt, as in Apache. */
 const SNAPSHOTS_MAX = 10;
@@ -53,21 +53,24 @@ export class LearnerSync {
     const plan = this.#plan(handler, history, processed, lastProposed);
     if (plan === null) return 'search';
     const { sid, lastZxid, search } = handler;
-    const isFromLog = plan.kind === 'LOG';
+    const isFromLog = search !== null && plan.kind !== 'SNAP' && handler.lastZxid < history.minZxid;
     const kind = plan.kind === 'LOG' ? 'DIFF' : plan.kind;
     const how = isFromLog ? `${kind} from the log files` : kind;
     const at = zxidToHex(lastZxid);
     this.#host.log('info', 'LearnerHandler', `Synchronising ${sid} at 0x${at}: ${how}`);
     if (kind !== 'SNAP') this.#logSending(kind, plan.zxid, sid);
     this.#host.onSynchronise(kind, isFromLog);
-    if (isFromLog && search !== null) {
-      const matchPoint = handler.has(Since.MATCH_POINT) ? search.matchPoint : null;
-      handler.startHistory(plan.zxid, matchPoint, new HistoryBody(search, history));
-      return kind;
-    }
-    handler.endSearch();
-    if (kind !== 'SNAP') queueHistory(handler, history, plan);
-    else if (!this.#startSnapshot(handler)) return null;
+    if (!isFromLog) handler.endSearch();
+    if (kind === 'SNAP') return this.#startSnapshot(handler) ? kind : null;
+    const isDiff = kind === 'DIFF';
+    const matchPoint = isFromLog
+      ? search.matchPoint
+      : matchPointIn(history, isDiff ? lastZxid : plan.zxid);
+    const type = isDiff ? PacketType.DIFF : PacketType.TRUNC;
+    handler.send(type, plan.zxid, handler.has(Since.MATCH_POINT) ? matchPoint : null);
+    if (isFromLog || this.#isLong(history, plan)) {
+      handler.startHistory(new HistoryBody(isFromLog ? search : null, history, plan.from));
+    } else queueHistory(handler, history, plan);
     return kind;
   }
 
@@ -78,26 +81,35 @@ export class LearnerSync {
     processed: number,
     lastProposed: number,
   ): SyncPlan | null {
-    const { lastZxid } = handler;
+    const { lastZxid, appliedZxid } = handler;
     const isZabra = handler.has(Since.DECLARATION);
-    const plan = planSync(lastZxid, processed, history, lastProposed, isZabra);
+    const plan = planSync(lastZxid, processed, history, lastProposed, isZabra, appliedZxid);
     if (plan.kind === 'LOG') return this.#planLog(handler, history, plan);
-    // A snapshot is streamed under back pressure, but a history would be queued all at once.
-    const isLong = history.bytesFrom(plan.from) > this.#host.limits.queueBytesMax / 2;
-    return plan.kind !== 'SNAP' && isLong ? SNAP_PLAN : plan;
+    return appliedZxid === ZXID_NONE && this.#isLong(history, plan) ? SNAP_PLAN : plan;
+  }
+
+  /** Whether the transactions are too many to be queued at once. */
+  #isLong(history: CommittedLog, { from }: SyncPlan): boolean {
+    return history.bytesFrom(from) > this.#host.limits.queueBytesMax / 2;
   }
 
   #planLog(handler: LearnerHandler, history: CommittedLog, plan: SyncPlan): SyncPlan | null {
     const { minZxid } = history;
+    const { lastZxid, appliedZxid } = handler;
     if (handler.search === null) {
-      handler.search = this.#host.openHistory(handler.lastZxid, minZxid);
+      handler.search = this.#host.openHistory(lastZxid, minZxid, appliedZxid !== ZXID_NONE);
       const { initLimitTicks, tickTimeMs } = this.#host.limits;
       handler.searchUntilMs = this.#host.nowMs() + (initLimitTicks * tickTimeMs) / SEARCH_PART;
     }
     const { search, searchUntilMs } = handler;
     if (search === null) return SNAP_PLAN;
     if (search.state === 'searching' && this.#host.nowMs() < searchUntilMs) return null;
-    if (search.state === 'found' && search.reach(minZxid)) return plan;
+    const { forkZxid } = search;
+    const isFork = search.state === 'absent' && keepsClients(appliedZxid, forkZxid);
+    if (isFork) search.acceptFork();
+    if (search.state === 'found' && search.reach(minZxid)) {
+      return isFork ? { kind: 'TRUNC', zxid: forkZxid, from: 0 } : plan;
+    }
     if (search.state === 'failed') this.#host.log('warn', 'LearnerHandler', search.failure);
     return SNAP_PLAN;
   }
@@ -122,11 +134,6 @@ export class LearnerSync {
 }
 
 function queueHistory(handler: LearnerHandler, history: CommittedLog, plan: SyncPlan): void {
-  const isDiff = plan.kind === 'DIFF';
-  const matchPoint = handler.has(Since.MATCH_POINT)
-    ? matchPointIn(history, isDiff ? handler.lastZxid : plan.zxid)
-    : null;
-  handler.send(isDiff ? PacketType.DIFF : PacketType.TRUNC, plan.zxid, matchPoint);
   for (let index = plan.from; index < history.length; index++) {
     const proposal = history.at(index);
     handler.sendProposal(proposal);

@@ -22,7 +22,7 @@ import {
 } from '@zabra/protocol';
 import { CommittedLog } from '../committed-log.ts';
 import { Since, ZABRA_VERSION } from '../declaration.ts';
-import { encodeLeaderInfo } from '../learner-info.ts';
+import { encodeLeaderInfo, readAppliedZxid } from '../learner-info.ts';
 import { OwnPacket } from '../own-packets.ts';
 import { type ForwardedRequest, type Packet, readData } from '../packet.ts';
 import type { Proposal } from '../proposal.ts';
@@ -271,6 +271,7 @@ export class ObserverMaster implements RequestsOwner, Pinged {
       return;
     }
     handler.lastZxid = zxid;
+    if (handler.has(Since.APPLIED_ZXID)) handler.appliedZxid = readAppliedZxid(r);
     handler.state = 'synced-wait';
     handler.deadlineMs = this.#connections.deadlineMs();
     this.#synchronise(handler);

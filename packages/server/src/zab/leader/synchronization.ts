@@ -7,12 +7,13 @@
  * - An Apache learner gets SNAP, which is always safe, instead of TRUNC. Only Zabra learners verify
  *   the result of a truncation.
  * - A learner also gets SNAP if it would have to truncate back to an earlier epoch, because its log
- *   might not contain the target zxid.
+ *   might not contain the target zxid. A learner that keeps clients is asked to try, because a
+ *   snapshot would disconnect them.
  * - A Zabra learner that reconnects keeps its uncommitted proposals of the current epoch, because
  *   the leader may already have counted the learner's ACKs.
  */
 
-import { counterOf, epochOf } from '@zabra/protocol';
+import { counterOf, epochOf, ZXID_NONE } from '@zabra/protocol';
 import type { CommittedLog } from '../committed-log.ts';
 import type { SyncKind } from '../zab-host.ts';
 
@@ -34,6 +35,7 @@ export const SNAP_PLAN: SyncPlan = { kind: 'SNAP', zxid: -1, from: 0 };
  * @param lastProcessed the leader's own; e:0 or later once it is established
  * @param lastProposed the last of the outstanding proposals, or below `lastProcessed` for none
  * @param isTrusted false towards learners whose TRUNC is not trusted (scenario S2): SNAP instead
+ * @param appliedZxid see `LearnerHost.appliedZxid`
  */
 export function planSync(
   learnerZxid: number,
@@ -41,6 +43,7 @@ export function planSync(
   history: CommittedLog,
   lastProposed: number,
   isTrusted: boolean,
+  appliedZxid: number = ZXID_NONE,
 ): SyncPlan {
   const empty = history.length === 0;
   const min = empty ? lastProcessed : history.minZxid;
@@ -52,6 +55,10 @@ export function planSync(
   if (isTrusted && learnerZxid > 0 && learnerZxid === history.baseZxid) {
     return diff(empty ? learnerZxid : max, 0);
   }
+  const end = empty ? history.baseZxid : max;
+  if (learnerZxid > end && keepsClients(appliedZxid, end)) {
+    return { kind: 'TRUNC', zxid: end, from: history.length };
+  }
   if (learnerZxid > max) {
     return isTrusted && counterOf(learnerZxid) !== 0 && sameEpoch(learnerZxid, max)
       ? { kind: 'TRUNC', zxid: max, from: history.length }
@@ -62,7 +69,7 @@ export function planSync(
   // Our history continues where the learner's ends, though the log does not reach back to it.
   if (learnerZxid + 1 === min && sameEpoch(learnerZxid, min)) return diff(max, 0);
   if (learnerZxid < min) return { kind: 'LOG', zxid: max, from: 0 };
-  return walk(learnerZxid, max, history, isTrusted);
+  return walk(learnerZxid, max, history, isTrusted, appliedZxid);
 }
 
 /**
@@ -73,15 +80,21 @@ function walk(
   max: number,
   history: CommittedLog,
   isTrusted: boolean,
+  appliedZxid: number,
 ): SyncPlan {
   const at = history.indexFrom(learnerZxid);
   if (history.at(at).zxid === learnerZxid) return diff(max, at + 1);
   // An epoch mark is not a transaction, so there is nothing to truncate.
   if (counterOf(learnerZxid) === 0) return diff(max, at);
   const previous = history.at(at - 1).zxid;
-  return isTrusted && sameEpoch(previous, learnerZxid)
+  return (isTrusted && sameEpoch(previous, learnerZxid)) || keepsClients(appliedZxid, previous)
     ? { kind: 'TRUNC', zxid: previous, from: at }
     : SNAP_PLAN;
+}
+
+/** Whether the learner has clients that a truncation to this transaction lets it keep. */
+export function keepsClients(appliedZxid: number, zxid: number): boolean {
+  return appliedZxid > 0 && appliedZxid <= zxid && counterOf(zxid) !== 0;
 }
 
 function isOutstanding(zxid: number, lastProposed: number): boolean {

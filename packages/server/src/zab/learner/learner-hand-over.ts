@@ -64,13 +64,11 @@ export class LearnerHandOver {
     return true;
   }
 
-  /**
-   * Reports a client kept across a leadership transfer. `LearnerHost.onRevalidated` gets the reply.
-   */
-  sayKept(sessionHi: number, sessionLo: number): void {
+  /** See `LeaderHost.onKeptSession`. `LearnerHost.onRevalidated` gets the reply. */
+  sayKept(sessionHi: number, sessionLo: number, zxid: number): void {
     const w = new JuteWriter(LONG_BYTES);
     w.long(sessionHi, sessionLo);
-    this.#link.sendRange(OwnPacket.KEPT_SESSION, ZXID_NONE, w.buffer, 0, w.position);
+    this.#link.sendRange(OwnPacket.KEPT_SESSION, zxid, w.buffer, 0, w.position);
   }
 
   offerRestore(offerNumber: number, offer: Uint8Array): void {

@@ -26,6 +26,7 @@ import {
   ZXID_NONE,
   zxidToHex,
 } from '@zabra/protocol';
+import { Since } from '../declaration.ts';
 import { recoveryTimeMs } from '../history-id.ts';
 import { decodeLeaderInfo, encodeEpoch, encodeLearnerInfo } from '../learner-info.ts';
 import { OwnPacket } from '../own-packets.ts';
@@ -238,7 +239,7 @@ export class Learner {
       if (this.#dial.failure !== null) this.#leave(this.#dial.failure);
       return;
     }
-    if (this.#isWaitingForDisk) return;
+    if (this.isWaitingForDisk) return;
     const late = this.watch.lateness(this.#step);
     if (late !== null) this.#leave(late);
     else if (this.#step === 'serving') this.#traffic?.reportUnasked();
@@ -285,7 +286,7 @@ export class Learner {
     this.#token = storage.storeCurrentEpoch(this.#epoch, this.#historyId || storage.historyId);
   }
 
-  get #isWaitingForDisk(): boolean {
+  get isWaitingForDisk(): boolean {
     return this.#token !== 0 || this.#step === 'truncating' || this.#traffic?.isHeldBack === true;
   }
 
@@ -331,12 +332,16 @@ export class Learner {
     const lastZxid = this.#wantsSnapshot ? noHistory : heldZxid;
     // Otherwise a leader that should replace our history would consider it ahead of its own.
     const epoch = this.#host.yieldsHistory ? Math.min(currentEpoch, 0) : currentEpoch;
-    this.#link?.send(PacketType.ACKEPOCH, lastZxid, encodeEpoch(epoch));
+    const { appliedZxid, leaderVersion } = this.#host;
+    const isUseful = leaderVersion >= Since.APPLIED_ZXID && !this.#wantsSnapshot;
+    const data = encodeEpoch(epoch, isUseful ? appliedZxid : ZXID_NONE);
+    this.#link?.send(PacketType.ACKEPOCH, lastZxid, data);
   }
 
   #onOp(link: PacketLink, packet: Packet): void {
     const { type, zxid } = packet;
     this.#opZxid = zxid;
+    this.#host.applyLogged(type === PacketType.TRUNC ? zxid : Number.POSITIVE_INFINITY);
     const stranger = type === PacketType.SNAP ? null : whyForeign(this.#host, packet);
     if (this.#wantsSnapshot && type !== PacketType.SNAP) {
       this.#leave(`it sent ${packetName(type)} although we have no usable history`);

@@ -1,0 +1,73 @@
+/**
+ * Holds the end of the log that the previous role logged but did not commit. While clients are
+ * kept, it is applied only once the next leader has shown how much of it survives. The rest can
+ * then be truncated without loading the tree again, and without any watch having fired for it.
+ *
+ * Invariant: the tree, followed by these proposals, equals the log.
+ */
+
+import { OpCode, RingQueue } from '@zabra/protocol';
+import { txnType } from '../../log/log-entry.ts';
+import { isOfSession } from '../../zab/learner/learner-traffic.ts';
+import type { Proposal } from '../../zab/proposal.ts';
+import type { KeptClients } from '../clients/kept-clients.ts';
+import type { ServerContext } from '../context/server-context.ts';
+
+type Server = Pick<ServerContext, 'committedLog' | 'state'>;
+
+export class UnappliedTail {
+  readonly #server: Server;
+  readonly #kept: KeptClients;
+  readonly #proposals = new RingQueue<Proposal>();
+
+  constructor(server: Server, kept: KeptClients) {
+    this.#server = server;
+    this.#kept = kept;
+  }
+
+  /** The zxid at which the tree will be once everything is applied. */
+  get lastZxid(): number {
+    const last = this.#proposals.peek(this.#proposals.length - 1);
+    return last?.zxid ?? this.#server.state.lastProcessedZxid;
+  }
+
+  add(proposals: Iterable<Proposal>): void {
+    for (const proposal of proposals) this.#proposals.push(proposal);
+  }
+
+  /** The zxid of the oldest client write in the log, or 0. A failed multi counts as one here. */
+  get writtenSince(): number {
+    const { writtenSince } = this.#server.state;
+    if (writtenSince > 0) return writtenSince;
+    for (const { zxid, buffer, start } of this.#proposals) {
+      const type = txnType(buffer, start);
+      if (type !== OpCode.error && !isOfSession(type)) return zxid;
+    }
+    return 0;
+  }
+
+  /** An election reads the last configuration from the tree, so that cannot wait. */
+  applyForVote(): void {
+    let configZxid = 0;
+    for (const { zxid, buffer, start } of this.#proposals) {
+      if (txnType(buffer, start) === OpCode.reconfig) configZxid = zxid;
+    }
+    this.applyUpTo(this.#kept.isKeeping ? configZxid : Number.POSITIVE_INFINITY);
+  }
+
+  applyUpTo(zxid: number): void {
+    const { state, committedLog } = this.#server;
+    for (let next = this.#proposals.peek(); next !== undefined && next.zxid <= zxid; ) {
+      this.#proposals.shift();
+      if (this.#kept.isKeeping) this.#kept.apply(next);
+      else state.replay(next.buffer, next.start, next.end);
+      committedLog.add(next);
+      next = this.#proposals.peek();
+    }
+  }
+
+  /** Call when the proposals have left the log, or the tree is about to be loaded from it. */
+  discard(): void {
+    this.#proposals.clear();
+  }
+}
