@@ -30,7 +30,8 @@
  * 12. An observer acknowledges what it has stored, which limits what it is sent
  *     (`leader/send-window.ts`). Also, a follower sends HEADROOM before it acknowledges NEWLEADER,
  *     and may ask in it for a transaction (ADR 53). The leader logs every reconnection of a
- *     client, and a learner that keeps clients says in ACKEPOCH how far it has applied (ADR 55).
+ *     client, and a learner that keeps clients says in ACKEPOCH how far it has applied (ADR 55). A
+ *     follower reports a lack of CPU time (`leader/starved-leader.ts`).
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';
@@ -60,6 +61,7 @@ export const Since = {
   EARLY_HEADROOM: 12,
   ALL_MOVES: 12,
   APPLIED_ZXID: 12,
+  STARVATION: 12,
 } as const;
 
 const DECLARATION_BYTES = 8;

@@ -3,6 +3,8 @@
  * pauses: those that it announces before a long operation, and those that it notices afterwards.
  */
 
+import { Starvation } from './starvation.ts';
+
 /** The longest interval between turns that does not count as lag, in ms. */
 const TURN_MS = 25;
 /** A turn is this late only if the process did not get the CPU, ms. */
@@ -19,6 +21,7 @@ export class MemberPace {
   readonly detectionMs: number;
   /** The interval between two PINGs to a learner, ms. */
   readonly pingMs: number;
+  readonly starvation = new Starvation();
   /** How late the current turn is, ms. */
   lagMs = 0;
   /** The total time for which this process was not scheduled, from clearly late turns, in ms. */
@@ -47,6 +50,7 @@ export class MemberPace {
   onTurn(sinceMs: number, nowMs: number): void {
     this.lagMs = Math.max(0, sinceMs - TURN_MS);
     this.lostMs += Math.max(0, this.lagMs - LATE_MS);
+    this.starvation.onTurn(sinceMs, this.lagMs > LATE_MS ? this.lagMs : 0, nowMs);
     if (this.#announcedUntilMs < 0) this.#announcedUntilMs = nowMs + ANNOUNCEMENT_MS;
     else if (nowMs >= this.#announcedUntilMs) this.announcedMs = 0;
   }

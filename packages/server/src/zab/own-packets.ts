@@ -6,6 +6,7 @@
  * - REQUEST_LEADERSHIP: a follower asks to become the leader.
  * - PREPARE: the leader asks a follower to prepare to take over. The follower replies with READY.
  * - HAND_OVER [long sid]: the leader names its successor, and gives the last transaction's zxid.
+ * - STARVED: a follower has recently lacked CPU time (zxid 1), or no longer has (zxid 0).
  * - SESSION_MOVED [long session]: the leader tells a learner that a client reconnected elsewhere.
  * - KEPT_SESSION [long session]: a learner asks the new leader whether it may keep serving a
  *   client. The leader answers with REVALIDATE, and refuses if the client has reconnected after the
@@ -52,6 +53,7 @@ export const OwnPacket = {
   RESTORE_TALLY: 0x5a0d,
   RESTORE_BEGIN: 0x5a0e,
   LEADER_SYNCED: 0x5a0f,
+  STARVED: 0x5a11,
 } as const;
 
 export type OwnPacket = (typeof OwnPacket)[keyof typeof OwnPacket];

@@ -25,6 +25,7 @@ import { parseEnsembleText } from './ensemble-text.ts';
 import { MemberPace } from './member-pace.ts';
 import type { ForwardedRequest, Packet } from './packet.ts';
 import type { Proposal } from './proposal.ts';
+import { queueBytesOf } from './queue-limits.ts';
 import { makeVerifier, type QuorumVerifier } from './quorum-verifier.ts';
 import { ScriptReconfig } from './script-reconfig.test-kit.ts';
 import { ScriptStorage } from './script-storage.test-kit.ts';
@@ -189,6 +190,9 @@ abstract class ScriptHost {
     queueBytesMax: 4096,
     backlogBytesMax: Number.POSITIVE_INFINITY,
     queueRoomBytes: () => Number.POSITIVE_INFINITY,
+    unsyncedBytesMax() {
+      return queueBytesOf(this);
+    },
   };
   pace = new MemberPace(0, 50);
   readonly storage = new ScriptStorage();

@@ -92,6 +92,8 @@ export interface ZabLimits {
   readonly queueBytesMax: number;
   /** Returns the queue size that the available memory allows now, which may be lower. */
   queueRoomBytes(): number;
+  /** Returns how much may wait for the disk now. */
+  unsyncedBytesMax(): number;
   /** A further limit on the backlog, and on each learner's window; usually Infinity. */
   readonly backlogBytesMax: number;
   /** Transactions per epoch. It is below COUNTER_MAX, so the counter cannot overflow (S21). */

@@ -42,13 +42,17 @@ export function stateOptions(config: PeerConfig, seed: number): StateOptions {
   };
 }
 
-export function zabLimits(config: PeerConfig, queueRoomBytes: () => number): ZabLimits {
+export function zabLimits(
+  config: PeerConfig,
+  memory: { readonly queueBytes: number; readonly unsyncedBytesMax: number },
+): ZabLimits {
   return {
     tickTimeMs: config.tickTimeMs,
     initLimitTicks: config.initLimitTicks,
     syncLimitTicks: config.syncLimitTicks,
     queueBytesMax: QUEUE_BYTES_MAX_DEFAULT,
-    queueRoomBytes,
+    queueRoomBytes: () => memory.queueBytes,
+    unsyncedBytesMax: () => memory.unsyncedBytesMax,
     backlogBytesMax: config.backlogBytesMax ?? Number.POSITIVE_INFINITY,
     zxidsPerEpoch: config.zxidsPerEpoch,
     followersCommit: config.followersCommit,

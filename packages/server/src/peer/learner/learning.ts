@@ -277,8 +277,8 @@ export class Learning extends RoleHost implements LearnerHost {
     const intake = this.#intake;
     if (intake === null) return end - start;
     const taken = intake.push(buffer, start, end);
-    this.#makeRoomFor(intake);
     const lack = this.server.overload.disk.whyNoSnapshot(intake.bytes, 'repair');
+    if (lack === null) this.#makeRoomFor(intake);
     if (lack !== null) {
       this.server.overload.logSpace.onFetched(intake.bytes);
       this.learner.onSnapshotReceived(

@@ -52,7 +52,7 @@ export abstract class RoleHost implements CommitSink {
     this.campaign = campaign;
     this.server = parts.server;
     this.sid = parts.server.config.sid;
-    this.limits = zabLimits(parts.server.config, () => parts.server.overload.queueBytes);
+    this.limits = zabLimits(parts.server.config, parts.server.overload);
     this.pace = parts.server.pace;
     this.storage = parts.server.disk;
     this.txnLog = parts.server.disk.txnLog;

@@ -15,9 +15,10 @@ const limits = fc.oneof(
   fc.integer({ min: 192, max: 256 * 1024 }),
 );
 const part = fc.double({ min: 0, max: 1, noNaN: true });
+const parts = fc.tuple(part, part, part, part);
 
 it('leaves room for the runtime when every account is at its cap, from 192 MiB to 256 GiB', () => {
-  const fits = fc.property(limits, part, part, part, (limitMib, ofData, ofList, ofClients) => {
+  const fits = fc.property(limits, parts, (limitMib, [ofData, ofList, ofClients, ofLoan]) => {
     const limit = { limitBytes: limitMib * MIB, source: '' };
     const none = { dataBytes: 0, operationBytes: 0, clientBytes: 0 };
     const messageBytes = JUTE_MAXBUFFER_DEFAULT;
@@ -27,11 +28,13 @@ it('leaves room for the runtime when every account is at its cap, from 192 MiB t
     const operationBytes = empty.operationBytes + ofList * storedBytes;
     const stored = { dataBytes: (1 - ofList) * storedBytes, operationBytes, messageBytes };
     const clientBytes = ofClients * capsOf(limit, { ...none, ...stored }).clientBytes;
-    const caps = capsOf(limit, { ...stored, clientBytes });
+    const unsyncedBytes = ofLoan * capsOf(limit, { ...stored, clientBytes }).logLoanBytes;
+    const caps = capsOf(limit, { ...stored, clientBytes, unsyncedBytes });
     const reserveLeftBytes = Math.min(caps.reserveBytes, caps.reserveBytes + caps.unusedBytes);
     const sum =
       stored.dataBytes +
       reserveLeftBytes +
+      unsyncedBytes +
       caps.operationBytes +
       Math.max(clientBytes, caps.clientFloorBytes) +
       BUFFER_ACCOUNTS.length * caps.bufferBytes;

@@ -4,8 +4,8 @@
  * - The *capacity* holds the data.
  * - The *kept* memory gives each other account a floor. The remainder is for the runtime.
  *
- * Clients may borrow the capacity that the data leaves unused. The four buffer accounts share what
- * is unused after that.
+ * Clients may borrow the capacity that the data leaves unused. While the disk stalls, the log may
+ * borrow half of the rest. The four buffer accounts share what is unused after that.
  */
 
 import {
@@ -20,6 +20,10 @@ import {
   OPERATION_PART,
   RESERVE_PART,
 } from '../../ops/base/tuning.ts';
+
+const LOG_LOAN_PART = 1 / 2;
+/** A member cannot vote before it has written all of it. */
+const LOG_LOAN_BYTES_MAX = 256 * 2 ** 20;
 
 export const BUFFER_ACCOUNTS = ['input', 'output', 'replication', 'snapshot'] as const;
 
@@ -41,6 +45,8 @@ export interface Demands {
   readonly operationBytes: number;
   /** Connections and watches. */
   readonly clientBytes: number;
+  /** The transactions that wait for the disk. */
+  readonly unsyncedBytes?: number;
   /** `jute.maxbuffer`. */
   readonly messageBytes: number;
 }
@@ -53,6 +59,8 @@ export interface Caps {
   readonly operationBytes: number;
   readonly clientFloorBytes: number;
   readonly clientBytes: number;
+  /** What the transactions that wait for the disk may borrow. */
+  readonly logLoanBytes: number;
   /** For each of `BUFFER_ACCOUNTS`. */
   readonly bufferBytes: number;
 }
@@ -77,14 +85,17 @@ export function capsOf(limit: MemoryLimit, demands: Demands): Caps {
   // Data cannot be evicted, so clients make up for any data beyond the reserve.
   const lentBytes = Math.max(0, unusedBytes) + Math.min(0, unusedBytes + reserveBytes);
   const freeBytes = Math.max(0, unusedBytes - Math.max(0, demands.clientBytes - clientFloorBytes));
-  const shareBytes = keptBytes * BUFFER_PART + freeBytes / BUFFER_ACCOUNTS.length;
+  const logLoanBytes = Math.min(freeBytes * LOG_LOAN_PART, LOG_LOAN_BYTES_MAX);
+  const loanBytes = Math.min(demands.unsyncedBytes ?? 0, logLoanBytes);
+  const shareBytes = keptBytes * BUFFER_PART + (freeBytes - loanBytes) / BUFFER_ACCOUNTS.length;
   return {
     capacityBytes,
     unusedBytes,
     reserveBytes,
     operationBytes,
     clientFloorBytes,
-    clientBytes: Math.max(0, clientFloorBytes + lentBytes),
+    clientBytes: Math.max(0, clientFloorBytes + lentBytes - loanBytes),
+    logLoanBytes,
     // One message must fit while the previous one is in progress.
     bufferBytes: Math.max(2 * demands.messageBytes, Math.min(shareBytes, BUFFER_BYTES_MAX)),
   };

@@ -84,11 +84,24 @@ it('never has less room after a purge, however the tree has changed since the la
   );
 });
 
+it('never refuses a snapshot that less free space would allow', () => {
+  const mibs = fc.integer({ min: 0, max: 1000 });
+  fc.assert(
+    fc.property(mibs, mibs, mibs, fc.boolean(), (freeMib, moreMib, mib, hasAutopurge) => {
+      const changes = { hasAutopurge, snapshotBytes: (mib * MIB) / 8 };
+      const fits = (free: number): boolean =>
+        lackFor(factsAt(free, undefined, changes), changes.snapshotBytes, 'regular') === null;
+      assert.ok(!fits(freeMib) || fits(freeMib + moreMib));
+    }),
+    { seed: 1, numRuns: 2000 },
+  );
+});
+
 it('starts a snapshot only if it leaves what its purpose demands', () => {
   const fits = (mib: number, purpose: 'regular' | 'repair', hasAutopurge = true): boolean =>
     lackFor(factsAt(mib, undefined, { hasAutopurge }), 1000 * MIB, purpose) === null;
   assert.deepEqual([fits(1132, 'regular'), fits(1131, 'regular')], [true, false]);
-  assert.deepEqual([fits(3356, 'regular', false), fits(3355, 'regular', false)], [true, false]);
+  assert.deepEqual([fits(3228, 'regular', false), fits(3227, 'regular', false)], [true, false]);
   assert.deepEqual([fits(1008, 'repair'), fits(1007, 'repair')], [true, false]);
 });
 

@@ -38,7 +38,7 @@ const PURGE_GAIN_PART = 1 / 4;
 export const GROWTH_FACTOR = 2;
 /** New data in flight may exceed the room by this part of the reserve. */
 const OVERSHOOT_PART = 1 / 4;
-/** A snapshot that no purge follows may take this part of the room, so that it refuses nothing. */
+/** A snapshot that no purge follows may take this part of the room for small updates. */
 const LASTING_SNAPSHOT_PART = 1 / 2;
 
 export interface DiskSpace {
@@ -170,11 +170,9 @@ export function lackFor(facts: DiskFacts, bytes: number, purpose: SnapshotPurpos
   const forLog = isShared ? deletionBytes : 0;
   let neededBytes = bytes + reserve * RESERVE_LEFT.repair;
   if (purpose === 'regular') {
-    // Once growth is refused anyway, a snapshot need only spare the small updates.
-    const left = roomOf(facts) < 0 ? RESERVE_LEFT.smallUpdate : RESERVE_LEFT.growth;
     neededBytes = hasAutopurge
       ? bytes + forLog + reserve * RESERVE_LEFT.purge
-      : bytes + forLog + reserve * left + bytes / LASTING_SNAPSHOT_PART;
+      : bytes + forLog + reserve * RESERVE_LEFT.smallUpdate + bytes / LASTING_SNAPSHOT_PART;
   }
   const freeBytes = Math.max(0, snap.freeBytes);
   if (freeBytes >= neededBytes) return null;

@@ -27,6 +27,8 @@ export class Ledger {
   /** How much the data may grow; negative while the reserve is in use. */
   roomBytes = Number.POSITIVE_INFINITY;
   dataBytes = 0;
+  /** Set by the owner before `measure`. */
+  unsyncedBytes = 0;
   operationBytes = 0;
   watchBytes = 0;
   connectionBytes = 0;
@@ -213,9 +215,15 @@ export class Ledger {
     // Clients must list children to delete them, and sessions must be able to end.
     this.#longestListBytes = tree.nodes.large.longestListBytes;
     this.operationBytes = this.#longestListBytes + closingBytesOf(this.#database);
-    const { operationBytes, clientBytes } = this;
+    const { operationBytes, clientBytes, unsyncedBytes } = this;
     const messageBytes = this.#messageBytes;
-    this.caps = capsOf(this.limit, { dataBytes, operationBytes, clientBytes, messageBytes });
+    this.caps = capsOf(this.limit, {
+      dataBytes,
+      operationBytes,
+      clientBytes,
+      unsyncedBytes,
+      messageBytes,
+    });
     if (!this.hasLimit) return;
     const { capacityBytes, unusedBytes, reserveBytes, clientFloorBytes } = this.caps;
     const { heapBytes = Number.POSITIVE_INFINITY } = this.limit;

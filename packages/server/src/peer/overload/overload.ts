@@ -52,7 +52,7 @@ export class Overload {
   refusedWatchCount = 0;
   readonly #database: Database;
   readonly #config: OverloadConfig;
-  readonly #marks: Storage['txnLog']['marks'];
+  readonly #txnLog: Storage['txnLog'];
   readonly #diskLog = new StateLog();
   #isOverBudget = false;
   #stallLogAtMs = 0;
@@ -65,7 +65,7 @@ export class Overload {
     const { database } = state;
     this.#database = database;
     this.#config = config;
-    this.#marks = storage.txnLog.marks;
+    this.#txnLog = storage.txnLog;
     this.log = log;
     this.ledger = new Ledger(database, config.juteMaxBufferBytes);
     this.evictor = new Evictor(this.ledger, stats, log);
@@ -108,6 +108,11 @@ export class Overload {
     return Math.max(shareBytes, 2 * this.#config.juteMaxBufferBytes);
   }
 
+  /** The cap of the transactions that wait for the disk. */
+  get unsyncedBytesMax(): number {
+    return Math.max(this.queueBytes, this.ledger.caps.logLoanBytes);
+  }
+
   /** As the metric shows it. `-Xmx` and `zabra.memory` only make it low. */
   get memoryState(): number {
     return Math.max(shown(this.ledger.level), this.#isOverBudget ? Level.LOW : Level.AMPLE);
@@ -138,9 +143,10 @@ export class Overload {
   measure(): void {
     const { ledger, disk, log } = this;
     const memoryBefore = shown(ledger.level);
+    ledger.unsyncedBytes = this.#txnLog.unsyncedBytes;
     ledger.measure();
     disk.measure();
-    this.#marks.onSpace(disk.whyNoSnapshot(0, 'repair') === null);
+    this.#txnLog.marks.onSpace(disk.whyNoSnapshot(0, 'repair') === null);
     this.writes.onMeasured();
     if (shown(ledger.level) !== memoryBefore) {
       pressure.logLevel(log, 'Memory', ledger.level, ledger.describe());

@@ -54,7 +54,7 @@ export function drawSickPlan(prng: Prng): [Plan, Sickness] {
     sickMs: prng.pick([1500, 3000, 3000, 7000]),
     syncMs: prng.pick([100, 400, 1000]),
     bytesPerSecond: prng.pick([200, 400]) * KIB,
-    turnMs: prng.pick([40, 150]),
+    turnMs: prng.pick([40, 150, 400]),
     memoryBytes: 6 * MIB + prng.below(2 * MIB),
     messageBytes: MESSAGE_BYTES,
   };

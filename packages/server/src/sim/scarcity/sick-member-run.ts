@@ -7,6 +7,7 @@
 
 import { ErrorCode, errorName, Prng } from '@zabra/protocol';
 import type { DiskRequest } from '../../log/disk.ts';
+import { capacityOf } from '../../peer/overload/budget.ts';
 import { expectThat, type Failure, failureOf } from '../checkers/violation.ts';
 import { Stage } from '../timing/stage.ts';
 import { Trace, type TraceListener } from '../trace.ts';
@@ -32,7 +33,7 @@ const WRITE_EVERY_MS = 30;
 const HEALTHY_MS = 900;
 /** The longest wait for a write if a learner is sick: many round trips, but no timeout. */
 const STALL_MS_MAX = 100;
-/** A leader with slow links or little CPU stays unless it falls silent, as in guarantee 3. */
+/** A leader with slow links stays unless it falls silent, as in guarantee 3. */
 const SLOW_LEADER_STALL_MS_MAX = 2500;
 /** If the leader's disk is sick: half a tick until it acts, and the transfer. */
 const LEADER_STALL_MS_MAX = 1200;
@@ -41,10 +42,14 @@ const RATE_PART_MIN = 0.85;
 /** A leader whose disk is this slow, or frozen, cannot store the writes of the run. */
 const HOPELESS_SYNC_MS = 1000;
 /** It is replaced within this time, which includes filling its account. */
-const REPLACED_MS_MAX = 2500;
+const REPLACED_MS_MAX = 6000;
+/** A leader whose turns are up to this late is starved, and is replaced within the longest run. */
+const HOPELESS_TURN_MS = 400;
 const CATCH_UP_MS_MAX = 10_000;
 /** The links and the unsynced log of a member take at most this part of its memory. */
 const REPLICATION_PART = 1 / 6;
+/** Its unsynced log may also borrow this part of the capacity, which the data hardly uses here. */
+const LOAN_PART = 1 / 2;
 /** The buffer for a learner that synchronizes has a fixed size, negligible at a real limit. */
 const JOINING_BYTES = 1.25 * 2 ** 20;
 
@@ -176,9 +181,11 @@ class Ward {
   }
 
   #expectReplaced(sick: number, witness: number): void {
-    const { kind, syncMs, sickMs } = this.#sickness;
+    const { kind, syncMs, sickMs, turnMs } = this.#sickness;
     const isHopeless =
-      kind === 'frozen disk' || (kind === 'slow disk' && syncMs >= HOPELESS_SYNC_MS);
+      kind === 'frozen disk' ||
+      (kind === 'slow disk' && syncMs >= HOPELESS_SYNC_MS) ||
+      (kind === 'starved CPU' && turnMs >= HOPELESS_TURN_MS);
     const isLeading = this.#stage.status(witness)?.leaderSid === sick;
     const isDue = isHopeless && sickMs >= REPLACED_MS_MAX;
     expectThat(!isDue || !isLeading, ENOUGH, `server ${sick} still leads, with a ${kind}`);
@@ -207,7 +214,7 @@ class Ward {
     for (const { lane, bytes: written, unsentBytes } of this.#stage.server(sid).openOutputs()) {
       if (lane === 'link') bytes += written.position + unsentBytes;
     }
-    const bytesMax = memoryBytes * REPLICATION_PART;
+    const bytesMax = memoryBytes * REPLICATION_PART + capacityOf(memoryBytes) * LOAN_PART;
     if (bytes <= bytesMax) return;
     const joining = this.#stage.ensemble.statuses().filter(({ serving }) => !serving);
     expectThat(

@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { simulateTiming } from './timing-run.ts';
 
-it('lets a member that needs a snapshot from the new leader disconnect its clients', () => {
+it("keeps the clients of a deposed leader whose log ends with the ensemble's first write", () => {
   const lines: string[] = [];
-  const { failure } = simulateTiming(78_359_161_519, { onLine: (_, __, what) => lines.push(what) });
+  const { failure } = simulateTiming(31, { onLine: (_, __, what) => lines.push(what) });
   assert.equal(failure, null);
-  assert.ok(lines.some((line) => line.includes('the leader is sending a snapshot')));
+  assert.ok(lines.some((line) => line.includes('Truncating log')));
 });

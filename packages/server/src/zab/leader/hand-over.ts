@@ -57,9 +57,9 @@ interface Deferred {
   readonly packet: Packet;
 }
 
-/** Whether it has reported no shortage of memory or disk space. */
-function hasRoom({ headroom }: LearnerHandler): boolean {
-  return headroom.refusals === 0;
+/** Whether it has reported no shortage of memory, disk space or CPU time. */
+function hasRoom({ headroom, wasStarved }: LearnerHandler): boolean {
+  return headroom.refusals === 0 && !wasStarved;
 }
 
 export class HandOver {

@@ -91,7 +91,7 @@ export class LeaderBroadcast {
    */
   get #isDiskBehind(): boolean {
     const { storage, limits } = this.#host;
-    return storage.unsyncedBytes > limits.queueRoomBytes() && !this.#owner.isDraining;
+    return storage.unsyncedBytes > limits.unsyncedBytesMax() && !this.#owner.isDraining;
   }
 
   /** The number of syncs that are waiting for a commit. */

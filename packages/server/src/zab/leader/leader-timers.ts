@@ -7,7 +7,7 @@
  * - A reconfiguration or a leadership transfer has completed.
  * - A member cannot accept the leader's epoch.
  * - The epoch runs out of zxids.
- * - The leader's own disk holds the ensemble back.
+ * - The leader's own disk or CPU holds the ensemble back.
  */
 
 import type { LeaderHost } from '../zab-host.ts';
@@ -20,6 +20,7 @@ import { OutgrownMembers } from './outgrown-members.ts';
 import { type Pinged, PingSchedule } from './ping-schedule.ts';
 import { Rollover } from './rollover.ts';
 import { SlowDisk } from './slow-disk.ts';
+import { StarvedLeader } from './starved-leader.ts';
 
 export interface LeaderTimersOwner extends HandOverOwner, Pinged {
   readonly isOver: boolean;
@@ -38,6 +39,7 @@ export class LeaderTimers {
   readonly #outgrown: OutgrownMembers;
   readonly #rollover: Rollover;
   readonly #slowDisk: SlowDisk;
+  readonly #starved: StarvedLeader;
   #learnerCount = 0;
 
   constructor(host: LeaderHost, owner: LeaderTimersOwner, discovery: LeaderDiscovery) {
@@ -51,6 +53,7 @@ export class LeaderTimers {
     this.#outgrown = new OutgrownMembers(initLimitTicks * tickTimeMs);
     this.#rollover = new Rollover(host, this.handOver);
     this.#slowDisk = new SlowDisk(host, this.handOver);
+    this.#starved = new StarvedLeader(host, this.handOver);
   }
 
   get isRetiring(): boolean {
@@ -84,6 +87,7 @@ export class LeaderTimers {
       this.#rollover.tick(owner.lastProposed);
       const fault = this.#slowDisk.tick(owner.isHoldingBack);
       if (fault !== null) return fault;
+      this.#starved.tick(owner.handlers);
     }
     this.handOver.tick();
     if (owner.isOver) return null;

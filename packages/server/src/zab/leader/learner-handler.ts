@@ -59,6 +59,8 @@ export class LearnerHandler implements LearnerOwner, FedLearner {
   state: HandlerState = 'hello';
   sid = -1;
   isObserver = false;
+  /** Whether it has reported a recent lack of CPU time. */
+  wasStarved = false;
   /** The version that the learner declared; 0 for an Apache member. */
   zabraVersion = 0;
   /** Whether both ends support leases, and so add fields to their PINGs. */

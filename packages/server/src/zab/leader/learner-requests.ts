@@ -76,6 +76,9 @@ export class LearnerRequests {
       case OwnPacket.HEADROOM:
         this.#onHeadroom(handler, packet);
         return;
+      case OwnPacket.STARVED:
+        handler.wasStarved = packet.zxid !== 0;
+        return;
       case OwnPacket.READY:
         this.#handOver?.onReady(handler);
         return;

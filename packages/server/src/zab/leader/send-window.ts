@@ -46,7 +46,12 @@ export class SendWindow {
 
   get #bytesMax(): number {
     const { limits } = this.#host;
-    return Math.min(limits.backlogBytesMax, queueBytesOf(limits) * QUEUE_PART);
+    return Math.min(limits.backlogBytesMax, limits.unsyncedBytesMax() * QUEUE_PART);
+  }
+
+  /** What this server may hold in its own memory for the learner. */
+  get #queueBytes(): number {
+    return queueBytesOf(this.#host.limits) * QUEUE_PART;
   }
 
   /** Whether a transaction of this weight may be sent now. One may always be in flight. */
@@ -54,7 +59,7 @@ export class SendWindow {
     const { unsentBytes, backedUpBytes } = this.#link;
     const bytesMax = this.#bytesMax;
     if (backedUpBytes >= BACKED_UP_BYTES_MAX) return false;
-    if (unsentBytes >= Math.min(bytesMax, TURN_BYTES_MAX)) return false;
+    if (unsentBytes >= Math.min(bytesMax, this.#queueBytes, TURN_BYTES_MAX)) return false;
     const { inFlightBytes } = this;
     return inFlightBytes === 0 || inFlightBytes + bytes <= Math.min(bytesMax, this.#timelyBytes);
   }
@@ -85,10 +90,10 @@ export class SendWindow {
     const roundTripMs = nowMs - this.#probeMs;
     this.#probeMs = -1;
     this.#roundTripMsMin = Math.min(this.#roundTripMsMin, roundTripMs);
-    const { pingMs } = this.#host.pace;
-    const factor = Math.min(GROWTH_FACTOR, (this.#roundTripMsMin + pingMs) / roundTripMs);
+    const { pace } = this.#host;
+    const factor = Math.min(GROWTH_FACTOR, (this.#roundTripMsMin + pace.pingMs) / roundTripMs);
     const bytes = this.#probeBytes * factor;
-    const bytesMin = this.#bytesMax * SHRUNK_PART_MIN;
+    const bytesMin = Math.min(this.#bytesMax, this.#queueBytes) * SHRUNK_PART_MIN;
     if (factor >= 1) this.#timelyBytes = Math.max(this.#timelyBytes, bytes);
     else if (this.#probeBytes > bytesMin) this.#timelyBytes = Math.max(bytesMin, bytes);
   }

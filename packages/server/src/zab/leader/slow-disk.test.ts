@@ -48,7 +48,7 @@ const ROWS: readonly [string, (fixture: Burdened) => void, string][] = [
   ['commits wait for it for half a tick', (f) => f.run(100, 2000, 2), 'transferred'],
   ['commits wait for it briefly', (f) => f.run(40, 2000, 2), 'leads'],
   ['it hangs, but its account has room', (f) => f.run(450, 500, 2, false), 'leads'],
-  ['it hangs for syncLimit', (f) => f.run(600, 500, 2, false), 'transferred'],
+  ['it hangs for syncLimit, but holds nothing back', (f) => f.run(600, 500, 2, false), 'leads'],
   ['the quorum needs it', (f) => f.run(450, 2000, 1), 'leads'],
   ['the followers are as slow', (f) => f.run(450, 2000, 0), 'leads'],
   ['the followers are idle a quarter of the time', (f) => alternate(f, 60), 'leads'],

@@ -5,8 +5,6 @@
  * That alone does not blame the leader, because all disks may be equally slow. What counts is the
  * time for which commits wait although a quorum of followers has stored every proposal, and so has
  * nothing to do. That time adds up, and is forgiven at half the rate while they have work.
- *
- * The leader is also replaced if its disk completes nothing for syncLimit, as a follower would be.
  */
 
 import type { LeaderHost } from '../zab-host.ts';
@@ -24,21 +22,18 @@ export class SlowDisk {
   #idleMs = 0;
   /** Whether the followers were idle in the previous turn. */
   #wasHolding = false;
-  /** The last synced zxid, and since when the disk has owed more. */
-  #syncedZxid = -1;
-  #syncedMs: number;
   /** The earliest time for the next attempt at a transfer. */
   #retryMs = 0;
 
   constructor(host: LeaderHost, handOver: HandOver) {
     this.#host = host;
     this.#handOver = handOver;
-    this.#tickedMs = this.#syncedMs = host.nowMs();
+    this.#tickedMs = host.nowMs();
   }
 
   /** Call once per turn while established. Returns why the leader must step down, or null. */
   tick(isHolding: boolean): string | null {
-    const { limits, storage, pace } = this.#host;
+    const { limits, pace } = this.#host;
     const now = this.#host.nowMs();
     // A pause of this process says nothing about its disk.
     const elapsedMs = Math.max(0, now - this.#tickedMs - pace.lagMs);
@@ -46,15 +41,7 @@ export class SlowDisk {
     this.#idleMs = Math.max(0, idleMs);
     this.#tickedMs = now;
     this.#wasHolding = isHolding;
-    if (storage.unsyncedBytes === 0 || storage.syncedZxid !== this.#syncedZxid) {
-      this.#syncedZxid = storage.syncedZxid;
-      this.#syncedMs = now;
-    }
-    const stalledMs = now - this.#syncedMs;
     const syncLimitMs = limits.syncLimitTicks * limits.tickTimeMs;
-    if (stalledMs > syncLimitMs) {
-      return this.#resign(`the disk has been stalled for ${stalledMs} ms (syncLimit)`, true);
-    }
     if (!isHolding || idleMs <= TRANSFER_TICKS * limits.tickTimeMs) return null;
     const reason = `the disk has kept the followers waiting for ${Math.round(idleMs)} ms`;
     return this.#resign(reason, idleMs > syncLimitMs);

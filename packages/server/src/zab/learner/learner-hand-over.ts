@@ -32,6 +32,7 @@ export class LearnerHandOver {
   readonly #link: PacketLink;
   readonly #history: LearnerHistory;
   readonly #reader = new JuteReader();
+  #saidStarved = false;
 
   constructor(host: LearnerHost, link: PacketLink, history: LearnerHistory) {
     this.#host = host;
@@ -62,6 +63,15 @@ export class LearnerHandOver {
     if (this.#host.leaderVersion < Since.HAND_OVER) return false;
     this.#link.send(OwnPacket.REQUEST_LEADERSHIP, 0, null);
     return true;
+  }
+
+  /** Call once per turn while serving. Tells the leader whether this server could lead better. */
+  reportStarvation(): void {
+    const { pace, isObserver, leaderVersion } = this.#host;
+    const { wasStarved } = pace.starvation;
+    if (wasStarved === this.#saidStarved || isObserver || leaderVersion < Since.STARVATION) return;
+    this.#saidStarved = wasStarved;
+    this.#link.send(OwnPacket.STARVED, Number(wasStarved), null);
   }
 
   /** See `LeaderHost.onKeptSession`. `LearnerHost.onRevalidated` gets the reply. */

@@ -18,7 +18,6 @@ import { Since } from '../declaration.ts';
 import { decodeBeat, writeReport } from '../heartbeat.ts';
 import { isOwnPacket, OwnPacket } from '../own-packets.ts';
 import type { ForwardedRequest, Packet } from '../packet.ts';
-import { queueBytesOf } from '../queue-limits.ts';
 import type { LearnerHost, PacketLink } from '../zab-host.ts';
 import type { LeaderTimeout } from './leader-timeout.ts';
 import { LearnerHandOver } from './learner-hand-over.ts';
@@ -171,7 +170,7 @@ export class LearnerTraffic {
   /** The unsynced bytes in memory exceed the limit of a learner's queue. */
   get #isDiskBehind(): boolean {
     const { storage, limits } = this.#host;
-    return storage.unsyncedBytes > queueBytesOf(limits);
+    return storage.unsyncedBytes > limits.unsyncedBytesMax();
   }
 
   forward(request: ForwardedRequest): void {

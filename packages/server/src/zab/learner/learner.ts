@@ -242,7 +242,10 @@ export class Learner {
     if (this.isWaitingForDisk) return;
     const late = this.watch.lateness(this.#step);
     if (late !== null) this.#leave(late);
-    else if (this.#step === 'serving') this.#traffic?.reportUnasked();
+    else if (this.#step === 'serving') {
+      this.#traffic?.reportUnasked();
+      this.#traffic?.handOver.reportStarvation();
+    }
   }
 
   /** The disk has no room for the next transaction, but may have for a snapshot instead. */

@@ -1,0 +1,44 @@
+/**
+ * Replaces a leader that does not get the CPU (ADR 52). That alone does not blame the leader,
+ * because all machines may be busy. It transfers leadership only if its followers form a quorum
+ * without it, and none of that quorum has reported the same trouble (`Starvation`).
+ */
+
+import { Since } from '../declaration.ts';
+import { hasQuorumOfAll } from '../quorum-verifier.ts';
+import type { LeaderHost } from '../zab-host.ts';
+import type { HandOver } from './hand-over.ts';
+import type { LearnerHandler } from './learner-handler.ts';
+
+export class StarvedLeader {
+  readonly #host: LeaderHost;
+  readonly #handOver: HandOver;
+  /** The earliest time for the next attempt. */
+  #retryMs = 0;
+
+  constructor(host: LeaderHost, handOver: HandOver) {
+    this.#host = host;
+    this.#handOver = handOver;
+  }
+
+  /** Call once per turn while established. */
+  tick(handlers: ReadonlyMap<number, LearnerHandler>): void {
+    const { pace, verifiers, limits } = this.#host;
+    const now = this.#host.nowMs();
+    if (!pace.starvation.isStarved || now < this.#retryMs || !this.#handOver.isIdle) return;
+    const fit = [...handlers.values()].filter(
+      (one) => one.state === 'broadcast' && !one.isObserver && isFit(one),
+    );
+    if (!hasQuorumOfAll(verifiers, (sid) => fit.some((one) => one.sid === sid))) return;
+    this.#retryMs = now + limits.syncLimitTicks * limits.tickTimeMs;
+    const objection = this.#handOver.begin(-1);
+    const outcome =
+      objection === null ? 'Transferring leadership' : `Cannot transfer leadership: ${objection}`;
+    const reason = 'it lacks CPU time, and its followers do not';
+    this.#host.log('warn', 'Leader', `This server is too slow to lead: ${reason}. ${outcome}`);
+  }
+}
+
+function isFit(handler: LearnerHandler): boolean {
+  return handler.has(Since.STARVATION) && !handler.wasStarved;
+}
