@@ -25,6 +25,9 @@ import type { SocketGate } from './socket-gate.ts';
 import { lackingInternals, withReadOptions } from './node-internals.ts';
 import { TlsInputBrake } from './tls-input-brake.ts';
 
+/** TCP probes an idle election connection this often, so that no firewall forgets it (ADR 56). */
+const ELECTION_IDLE_MS = 5000;
+
 export type Direction = 'accepted' | 'dialed';
 
 /**
@@ -212,6 +215,7 @@ export class Network {
     const { gate, prefaces, clientKeepAlive, linkKeepAlive, sharedReads } = this.#options;
     if (!gate.admits(socket, isLinkKind(kind) ? 'member' : 'client')) return;
     if (isLinkKind(kind) ? linkKeepAlive : clientKeepAlive) socket.setKeepAlive(true);
+    if (kind === 'election') socket.setKeepAlive(true, ELECTION_IDLE_MS);
     const preface = prefaces[kind];
     const isBare = preface === undefined;
     const address = javaHost(remoteHost);
@@ -256,6 +260,7 @@ export class Network {
     socket.once('error', onError);
     socket.once('connect', () => {
       socket.off('error', onError);
+      if (connection.kind === 'election') socket.setKeepAlive(true, ELECTION_IDLE_MS);
       if (preface === undefined) {
         this.#onConnected(connection, socket, readsShared);
         return;

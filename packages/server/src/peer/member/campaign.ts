@@ -314,6 +314,10 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
     this.#reach.onMessage(sid, message);
   }
 
+  connect(sid: number): void {
+    this.mesh.connect(sid);
+  }
+
   connectAll(): void {
     this.mesh.connectAll();
   }

@@ -25,7 +25,12 @@ import {
 } from '@zabra/protocol';
 import { declare, readDeclaration, Since } from '../declaration.ts';
 import { electionAddresses, type Member } from '../ensemble-config.ts';
-import { type PreVoteMessage, readPreVote, writePreVote } from '../pre-vote-message.ts';
+import {
+  PreVoteKind,
+  type PreVoteMessage,
+  readPreVote,
+  writePreVote,
+} from '../pre-vote-message.ts';
 import type { Vote } from '../vote.ts';
 import type { ElectionLink, MeshHost } from '../zab-host.ts';
 import { ElectionPeer, type ElectionPeerOwner } from './election-peer.ts';
@@ -35,7 +40,7 @@ export interface MeshOptions {
   readonly multiAddress: boolean;
   /** `zookeeper.cnxTimeout`, by default 5000. */
   readonly connectTimeoutMs: number;
-  /** How long an accepted connection may take for its INIT: syncLimit * tickTime. */
+  /** How long a server may take to send INIT, or to answer a question: syncLimit * tickTime. */
   readonly helloTimeoutMs: number;
   /** Whether we authenticate after INIT. `onAuthenticated` must follow within `helloTimeoutMs`. */
   readonly authenticates: boolean;
@@ -165,7 +170,17 @@ export class ElectionMesh implements ElectionPeerOwner {
     writePreVote(w, message);
     w.patchInt(0, w.position - 4);
     peer.writeOnce(w.buffer, w.position);
+    if (message.kind === PreVoteKind.QUESTION) {
+      const untilMs = this.#host.nowMs() + this.#options.helloTimeoutMs;
+      peer.answerUntilMs = Math.min(peer.answerUntilMs, untilMs);
+    }
     this.#want(peer);
+  }
+
+  /** Dials that member unless it is connected, and repeats the dial until it is. */
+  connect(sid: number): void {
+    const peer = this.#peers.get(sid);
+    if (peer !== undefined && !this.#stopped) this.#want(peer);
   }
 
   /**
@@ -273,8 +288,18 @@ export class ElectionMesh implements ElectionPeerOwner {
     for (const peer of this.#peers.values()) {
       peer.flush();
       if (peer.dialing !== null && now >= peer.dialUntilMs) this.#giveUpDial(peer);
+      if (peer.link !== null && now > peer.answerUntilMs) this.#replaceSilent(peer);
       if (peer.wanted) this.#want(peer);
     }
+  }
+
+  #replaceSilent(peer: ElectionPeer): void {
+    const reason = 'it has not answered within syncLimit';
+    const closing = `Closing the election connection to server ${peer.sid}`;
+    this.#host.log('info', 'QuorumCnxManager', `${closing}: ${reason}`);
+    this.#dropLink(peer, reason);
+    peer.wanted = peer.isMember;
+    this.#forgetStranger(peer);
   }
 
   /** Closes every connection and accepts no new ones. */

@@ -46,6 +46,8 @@ export class ElectionPeer {
   dialUntilMs = 0;
   /** The number of election polls since this connection was adopted or last delivered a frame. */
   silentPollCount = 0;
+  /** When this connection must deliver a frame, because it has carried a question. */
+  answerUntilMs: number = Number.POSITIVE_INFINITY;
   /** Where and why the last dial failed; null once there is a connection. */
   unreachable: string | null = null;
   /** The failures logged since the last connection, so that each is logged once. */
@@ -104,6 +106,7 @@ export class ElectionPeer {
     this.dialing = null;
     this.wanted = false;
     this.silentPollCount = 0;
+    this.answerUntilMs = Number.POSITIVE_INFINITY;
     this.unreachable = null;
     this.#told = [];
     this.#knockedFrom = null;
@@ -169,6 +172,7 @@ export class ElectionPeer {
   /** The peer is alive, so the backoff is reset. */
   onAlive(): void {
     this.silentPollCount = 0;
+    this.answerUntilMs = Number.POSITIVE_INFINITY;
     this.#backOffMs = BACK_OFF_MIN_MS;
   }
 

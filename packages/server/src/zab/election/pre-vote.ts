@@ -12,8 +12,9 @@
  * their own exchange. A pause of either process counts as such a delay.
  */
 
-import { hasQuorumOfAll, isVoterOfAny, type QuorumVerifier } from '../quorum-verifier.ts';
+import { hasQuorumOfAll, isVoterOfAny } from '../quorum-verifier.ts';
 import { PreVoteKind, type PreVoteMessage } from '../pre-vote-message.ts';
+import { LinkProbes, type Prober } from './link-probes.ts';
 
 /** The questions start after this part of the detection time, so that they witness any outage. */
 const FIRST_PART = 3;
@@ -33,15 +34,9 @@ export interface Term {
   readonly patienceMs: number;
 }
 
-export interface PreVoteHost {
-  readonly sid: number;
-  readonly verifiers: readonly QuorumVerifier[];
-  readonly memberSids: readonly number[];
+export interface PreVoteHost extends Prober {
   /** Null while this member neither leads nor follows. */
   readonly term: Term | null;
-  nowMs(): number;
-  /** Sends the message if that member supports pre-votes and is connected. Dials if it is not. */
-  sendPreVote(toSid: number, message: PreVoteMessage): void;
 }
 
 /** The exchange with one voter during one silence of the leader. */
@@ -58,6 +53,7 @@ interface Exchange {
 
 export class PreVote {
   readonly #host: PreVoteHost;
+  readonly #probes: LinkProbes;
   /** By sid; empty unless the leader is silent. */
   readonly #exchanges = new Map<number, Exchange>();
   #serial = 0;
@@ -68,6 +64,7 @@ export class PreVote {
 
   constructor(host: PreVoteHost) {
     this.#host = host;
+    this.#probes = new LinkProbes(host);
   }
 
   onServing(epoch: number): void {
@@ -83,6 +80,7 @@ export class PreVote {
   tick(): string | null {
     const { term } = this.#host;
     if (this.#verdict !== null) return this.#verdict;
+    if (term !== null) this.#probes.tick();
     if (term !== null && term.isWatching && term.silentMs > term.patienceMs / FIRST_PART) {
       this.#ask(term);
     } else if (this.#exchanges.size > 0) this.#exchanges.clear();
