@@ -76,6 +76,7 @@ export class Loop implements NetworkEvents {
     const { ready } = parts.machine;
     ready.takesShared = true;
     ready.turnMs = () => parts.clock.nowMs() - this.#nowMs;
+    ready.exactWallMs = () => parts.clock.wallMs();
     ready.flushLinks = () => {
       for (const output of ready.outputs) if (output.lane === 'link') this.#network.send(output);
     };

@@ -1,8 +1,9 @@
 /**
  * Stops a server in steps, so that no request is left in doubt. The server first stops reading from
  * its clients, answers every request that it has read, and closes each connection after its last
- * reply. A leader then transfers leadership to an up-to-date follower. Finally, `Peer` leaves the
- * ensemble and syncs the transaction log. Each step has a timeout, so that shutdown cannot hang.
+ * reply. A leader then transfers leadership to an up-to-date follower, and a learner sends its last
+ * report of its clients' activity. Finally, `Peer` leaves the ensemble and syncs the transaction
+ * log. Each step has a timeout, so that shutdown cannot hang.
  */
 
 import type { ClientConnection } from './clients/client-connection.ts';
@@ -24,7 +25,7 @@ export class GracefulShutdown {
   readonly #clients: Clients;
   readonly #member: EnsembleMember | null;
   readonly #then: () => void;
-  #step: 'none' | 'answering' | 'handing-over' | 'done' = 'none';
+  #step: 'none' | 'answering' | 'handing-over' | 'reporting' | 'done' = 'none';
   #sinceMs = 0;
 
   /** `then` is called once, when nobody depends on this server any more. */
@@ -50,10 +51,18 @@ export class GracefulShutdown {
     if (this.#step === 'answering') {
       if (this.#closeAnswered(elapsedMs) && elapsedMs < this.#answerMsMax) return;
       if (this.#member?.leaveLead() === true) this.#enter('handing-over');
-      else this.#end();
+      else this.#report();
     } else if (this.#step === 'handing-over') {
       if (elapsedMs >= HAND_OVER_MS_MAX || this.#member?.isLeavingLead !== true) this.#end();
-    }
+    } else if (this.#step === 'reporting') this.#end();
+  }
+
+  /** Leaving discards a link's output, so the report gets a turn of its own. */
+  #report(): void {
+    const learning = this.#member?.learning ?? null;
+    learning?.reportLast();
+    if (learning === null) this.#end();
+    else this.#enter('reporting');
   }
 
   /** A member gives up on its quorum after syncLimit in any case. */
@@ -63,7 +72,7 @@ export class GracefulShutdown {
     return Math.max(syncLimitTicks * tickTimeMs, READER_MS_MAX);
   }
 
-  #enter(step: 'answering' | 'handing-over'): void {
+  #enter(step: 'answering' | 'handing-over' | 'reporting'): void {
     this.#step = step;
     this.#sinceMs = this.#server.nowMs();
     this.#server.ready.wantsTurn = true;
@@ -80,6 +89,8 @@ export class GracefulShutdown {
     for (const connection of this.#clients.connections()) {
       if (connection.state === 'new' || connection.destroy) continue;
       if (connection.isWithheld || hasRequests(connection)) {
+        // Its pings are no longer read, and it will still get replies.
+        this.#clients.keepAlive(connection);
         isWaiting ||= connection.unsentBytes === 0 || elapsedMs < READER_MS_MAX;
       } else if (connection.state === 'open') connection.closeGracefully();
     }

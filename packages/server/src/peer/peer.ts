@@ -259,7 +259,9 @@ export class Peer {
     this.flushLog();
     this.#clients.boundOutputs();
     this.#view.tick();
-    this.#clients.leases.endTurn(this.#clients.order?.confirmedMs ?? null);
+    server.checkClocks();
+    const isInDoubt = this.#member?.learning?.leaseCheck?.isPending === true;
+    this.#clients.leases.endTurn(isInDoubt ? null : (this.#clients.order?.confirmedMs ?? null));
     this.#checkDisk();
   }
 

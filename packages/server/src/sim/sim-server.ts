@@ -136,6 +136,19 @@ export class SimServer<M extends Machine> {
     this.#life?.pause(us);
   }
 
+  /** Like `pause`, but the monotonic clock stands still meanwhile. */
+  suspend(ms: number): void {
+    this.pause(ms * 1000);
+    this.#monotonicStartMs -= Math.floor(ms * (1 + this.#options.driftPpm / 1_000_000)) - 1;
+  }
+
+  /** From now on, the monotonic clock runs faster by this many parts per million. */
+  setDrift(driftPpm: number): void {
+    const nowMs = this.#nowMs();
+    this.#options = { ...this.#options, driftPpm };
+    this.#monotonicStartMs += nowMs - this.#nowMs();
+  }
+
   /** Sets what the clocks showed when the simulation began. The host keeps its own offset. */
   setClocks(monotonicStartMs: number, wallStartMs: number): void {
     assert(this.lifeCount === 0, `Server ${this.sid} has already read its clocks`);

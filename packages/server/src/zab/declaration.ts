@@ -31,7 +31,8 @@
  *     (`leader/send-window.ts`). Also, a follower sends HEADROOM before it acknowledges NEWLEADER,
  *     and may ask in it for a transaction (ADR 53). The leader logs every reconnection of a
  *     client, and a learner that keeps clients says in ACKEPOCH how far it has applied (ADR 55). A
- *     follower reports a lack of CPU time (`leader/starved-leader.ts`).
+ *     follower reports a lack of CPU time (`leader/starved-leader.ts`). A learner that stops marks
+ *     its last report (ADR 56).
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';
@@ -62,6 +63,7 @@ export const Since = {
   ALL_MOVES: 12,
   APPLIED_ZXID: 12,
   STARVATION: 12,
+  FINAL_REPORT: 12,
 } as const;
 
 const DECLARATION_BYTES = 8;

@@ -22,12 +22,18 @@ export class Hearing {
   /** When the last report was sent, on the learner's clock. */
   #sentMs: number = Number.NEGATIVE_INFINITY;
 
+  /** The learner has stopped serving, and has reported everything. */
+  get isFinal(): boolean {
+    return this.reportedMs === Number.POSITIVE_INFINITY;
+  }
+
   /** `pingedMs` is when we sent the last PING that the learner had seen. */
-  onReport({ sentMs, behindMs }: Report, pingedMs: number, nowMs: number): void {
+  onReport({ sentMs, behindMs, isFinal }: Report, pingedMs: number, nowMs: number): void {
     // On a slow link our PINGs are late, but the learner's clock still shows that time has passed.
     const sinceMs = Number.isFinite(this.#sentMs) ? (sentMs - this.#sentMs) * CLOCK_RATIO : 0;
     this.#earliestMs = Math.min(Math.max(pingedMs, this.#earliestMs + sinceMs), nowMs);
-    this.reportedMs = Math.max(this.reportedMs, this.#earliestMs - behindMs);
+    const untilMs = isFinal ? Number.POSITIVE_INFINITY : this.#earliestMs - behindMs;
+    this.reportedMs = Math.max(this.reportedMs, untilMs);
     this.heardMs = nowMs;
     this.#sentMs = sentMs;
   }

@@ -9,6 +9,8 @@
  *
  *   leader's PING    = long confirmedMs, int unheardMs, int patienceMs
  *   learner's report = list of active sessions, long sentMs, int behindMs
+ *
+ * A learner that stops in order says so with a `behindMs` of -1 (ADR 56).
  */
 
 import { type Id, JuteReader, JuteWriter } from '@zabra/protocol';
@@ -16,6 +18,7 @@ import { type Packet, readData } from './packet.ts';
 
 const STAMP_SCHEME = 'zabra';
 const BEAT_BYTES = 16;
+const FINAL = -1;
 /** The size of the fields that follow the sessions in a report. */
 export const REPORT_BYTES = 12;
 /** A stamp is a time in microseconds, so that PINGs of the same millisecond can be told apart. */
@@ -37,6 +40,8 @@ export interface Report {
   readonly sentMs: number;
   /** By how much the news from the learner's own observers is older than the report. */
   readonly behindMs: number;
+  /** The learner serves nobody any more, so this report covers all later times too. */
+  readonly isFinal: boolean;
 }
 
 export function encodeStamp(stamp: number): readonly Id[] {
@@ -65,11 +70,13 @@ export function decodeBeat(packet: Packet): Beat | null {
   return r.failed ? null : beat;
 }
 
-export function writeReport(w: JuteWriter, { sentMs, behindMs }: Report): void {
+export function writeReport(w: JuteWriter, { sentMs, behindMs, isFinal }: Report): void {
   w.number(Math.floor(sentMs));
-  w.int(Math.ceil(behindMs));
+  w.int(isFinal ? FINAL : Math.ceil(behindMs));
 }
 
 export function readReport(r: JuteReader): Report {
-  return { sentMs: r.number(), behindMs: Math.max(0, r.int()) };
+  const sentMs = r.number();
+  const behindMs = r.int();
+  return { sentMs, behindMs: Math.max(0, behindMs), isFinal: behindMs === FINAL };
 }

@@ -27,7 +27,7 @@ function leading(): { fixture: LeaderFixture; two: ScriptLink } {
 /** Answers a PING. An Apache learner, which has no `sentMs`, sends no report. */
 function answer(fixture: LeaderFixture, link: ScriptLink, stamp: number, sentMs?: number): void {
   const w = new JuteWriter();
-  if (sentMs !== undefined) writeReport(w, { sentMs, behindMs: 0 });
+  if (sentMs !== undefined) writeReport(w, { sentMs, behindMs: 0, isFinal: false });
   const packet = packetOf(PacketType.PING, 0, w.toBytes());
   fixture.leader.onPacket(link, { ...packet, auth: encodeStamp(stamp) });
 }

@@ -3,12 +3,15 @@
  * pauses: those that it announces before a long operation, and those that it notices afterwards.
  */
 
+import { CLOCK_RATIO } from './hearing.ts';
 import { Starvation } from './starvation.ts';
 
 /** The longest interval between turns that does not count as lag, in ms. */
 const TURN_MS = 25;
 /** A turn is this late only if the process did not get the CPU, ms. */
 const LATE_MS = 100;
+/** The clocks are read one after the other, so a smaller difference says nothing, ms. */
+const JUMP_MS = 50;
 
 /**
  * How long an announcement outlasts its turn, ms. It covers the rest of the operation: transfer,
@@ -30,6 +33,14 @@ export class MemberPace {
   announcedMs = 0;
   /** How often this server has left a leader because a quorum found the leader silent. */
   silenceCount = 0;
+  /**
+   * When the wall clock was last found to have jumped ahead. The host may have been suspended then,
+   * so no lease from this time or before has a known age (ADR 56).
+   */
+  jumpedMs: number = Number.NEGATIVE_INFINITY;
+  /** The last readings of the monotonic clock and of the wall clock. */
+  #readMs = 0;
+  #wallMs: number = Number.POSITIVE_INFINITY;
   /** When the announcement ends; -1 during a long turn. */
   #announcedUntilMs = 0;
 
@@ -44,6 +55,17 @@ export class MemberPace {
     this.announcedMs = silenceMs;
     this.#announcedUntilMs = -1;
     return isNew && this.detectionMs > 0;
+  }
+
+  /** Returns by how much the wall clock has jumped ahead since the last call; 0 if it has not. */
+  onClocks(nowMs: number, wallMs: number): number {
+    const passedMs = nowMs - this.#readMs;
+    const wallPassedMs = wallMs - this.#wallMs;
+    this.#readMs = nowMs;
+    this.#wallMs = wallMs;
+    if (wallPassedMs <= passedMs / CLOCK_RATIO + JUMP_MS) return 0;
+    this.jumpedMs = nowMs;
+    return wallPassedMs - passedMs;
   }
 
   /** Called at the start of a turn, with the time since the previous one. */

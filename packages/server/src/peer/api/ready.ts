@@ -165,6 +165,8 @@ export class Ready {
   flushLinks: () => void = () => undefined;
   /** Set by drivers that run in real time: for how long the current turn has run, in ms. */
   turnMs: () => number = () => 0;
+  /** Set by the same drivers: the wall clock at this moment, in ms. */
+  exactWallMs: () => number | null = () => null;
   /** Only for metrics. A driver that has a process of its own sets it. */
   processTimes: () => ProcessTimes = () => ({ cpuMs: 0, busyMs: 0 });
 

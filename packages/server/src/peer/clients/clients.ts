@@ -156,7 +156,7 @@ export class Clients implements ConnectionOwner {
     reader.push(buffer, start, end);
     // Its requests wait, but any input shows that the client is alive.
     const { wait } = connection;
-    if (wait >= Wait.UNREAD || wait === Wait.LEADER) this.#keepAlive(connection);
+    if (wait >= Wait.UNREAD || wait === Wait.LEADER) this.keepAlive(connection);
     const isPart = reader.bytesHeld > 0 && !reader.paused;
     if (!isPart || this.requests.admits(connection, reader.bytesHeld))
       scheduler.afterInput(connection);
@@ -263,7 +263,7 @@ export class Clients implements ConnectionOwner {
 
   /** Runs timers and deferred reads. Called once per turn, before output is sent. */
   endTurn(): void {
-    this.#connections.tick((connection) => this.#keepAlive(connection));
+    this.#connections.tick((connection) => this.keepAlive(connection));
     this.#words.tick(this.#server.nowMs());
     this.locals.expire((hi, lo) => this.requests.onSessionClosed(hi, lo));
     this.#handshake.tick();
@@ -280,7 +280,8 @@ export class Clients implements ConnectionOwner {
     }
   }
 
-  #keepAlive({ session }: ClientConnection): void {
+  /** Counts the client as active, although no request of it is handled. */
+  keepAlive({ session }: ClientConnection): void {
     if (session === null) return;
     const { hi, lo, timeoutMs } = session;
     session.activeMs = this.#server.nowMs();

@@ -9,7 +9,11 @@
  * - After two thirds, it closes the connection. The client has the rest to find another server.
  *
  * A learner also closes the connection of an idle client before it sends the report that lets the
- * leader expire the session. A local session needs no lease, because no leader can expire it.
+ * leader expire the session. The leader's clock may run faster, so near the timeout each report
+ * says how long the session has left. A local session needs no lease: no leader can expire it.
+ *
+ * After a jump of the wall clock, the age of the lease is unknown, because the host may have been
+ * suspended. All output is then withheld until a lease that began after the jump (ADR 56).
  */
 
 import { CLOCK_RATIO } from '../../zab/hearing.ts';
@@ -18,7 +22,12 @@ import type { ClientConnection, ClientSession } from './client-connection.ts';
 import type { ClientConnections } from './client-connections.ts';
 import type { LocalSessions } from './local-sessions.ts';
 
-type Server = Pick<ServerContext, 'exactNowMs' | 'log' | 'nowMs' | 'ready' | 'state'>;
+type Server = Pick<ServerContext, 'exactNowMs' | 'log' | 'nowMs' | 'pace' | 'ready' | 'state'>;
+
+/** Takes the time that a session has left into the next report to the leader. */
+export interface SessionReporter {
+  touchFor(hi: number, lo: number, restMs: number): void;
+}
 
 const ANSWER_PART = 1 / 4;
 const CLOSE_PART = 2 / 3;
@@ -30,9 +39,11 @@ export class SessionLeases {
   readonly #withheld = new Set<ClientConnection>();
   /** The start of the lease. Infinity if none is needed, or if the leader gives none. */
   #confirmedMs: number = Number.POSITIVE_INFINITY;
-  /** No lease runs out, and no client becomes idle, before these times. */
+  /** No lease runs out, and no client is nearly idle, before these times. */
   #lapseMs: number = Number.POSITIVE_INFINITY;
   #idleMs: number = Number.POSITIVE_INFINITY;
+  /** The next report says for every session how long it has left. */
+  #restatesAll = false;
 
   constructor(server: Server, connections: ClientConnections, locals: LocalSessions) {
     this.#locals = locals;
@@ -51,9 +62,9 @@ export class SessionLeases {
     session.confirmedMs = askedMs;
     session.activeMs = askedMs;
     this.#lapseMs = Math.min(this.#lapseMs, this.#lapseOf(session));
-    this.#idleMs = Math.min(this.#idleMs, idleOf(session));
-    const isLate = this.#server.nowMs() >= idleOf(session) && Number.isFinite(this.#confirmedMs);
-    if (isLate) session.connection?.closeNow();
+    this.#idleMs = Math.min(this.#idleMs, nearlyIdleOf(session));
+    const isLate = this.#server.nowMs() >= nearlyIdleOf(session);
+    if (isLate && Number.isFinite(this.#confirmedMs)) session.connection?.closeNow();
   }
 
   /** Call before marking a session as moved or doubtful, which excludes it from later renewals. */
@@ -68,10 +79,24 @@ export class SessionLeases {
     this.#lapseMs = this.#closeDue((session) => this.#lapseOf(session), why);
   }
 
+  restateAll(): void {
+    this.#restatesAll = true;
+  }
+
   /** Called on a learner before each report to the leader. */
-  closeIdle(): void {
-    if (this.#server.nowMs() < this.#idleMs) return;
-    this.#idleMs = this.#closeDue(idleOf, 'they have been idle for their session timeout');
+  beforeReport(reporter: SessionReporter): void {
+    // The process may have been paused since the turn began.
+    const now = this.#server.exactNowMs();
+    if (now < this.#idleMs && !this.#restatesAll) return;
+    this.#closeDue(idleOf, 'they have been idle for their session timeout');
+    this.#idleMs = Number.POSITIVE_INFINITY;
+    for (const { session, destroy } of this.#connections.values()) {
+      if (session === null || destroy) continue;
+      this.#idleMs = Math.min(this.#idleMs, nearlyIdleOf(session));
+      if (now < nearlyIdleOf(session) && !this.#restatesAll) continue;
+      reporter.touchFor(session.hi, session.lo, Math.max(1, Math.ceil(idleOf(session) - now)));
+    }
+    this.#restatesAll = false;
   }
 
   /** Called last in every turn, with the lease of the role that serves, or null if none does. */
@@ -102,9 +127,10 @@ export class SessionLeases {
   }
 
   #mayAnswer({ session }: ClientConnection, nowMs: number): boolean {
-    return (
-      session === null || nowMs - this.#startOf(session, nowMs) < session.leaseMs * ANSWER_PART
-    );
+    if (session === null) return true;
+    const isAgeKnown = this.#confirmedMs > this.#server.pace.jumpedMs;
+    if (!isAgeKnown) return this.#locals.has(session.hi, session.lo);
+    return nowMs - this.#startOf(session, nowMs) < session.leaseMs * ANSWER_PART;
   }
 
   #startOf({ hi, lo, confirmedMs, hasMoved, isDoubtful }: ClientSession, nowMs: number): number {
@@ -139,5 +165,10 @@ export class SessionLeases {
 }
 
 function idleOf({ activeMs, timeoutMs }: ClientSession): number {
+  return activeMs + timeoutMs;
+}
+
+/** From this time on, the timeout may have passed on the leader's clock. */
+function nearlyIdleOf({ activeMs, timeoutMs }: ClientSession): number {
   return activeMs + timeoutMs * CLOCK_RATIO;
 }

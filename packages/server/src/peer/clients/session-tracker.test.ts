@@ -120,7 +120,8 @@ describe('SessionTracker, time during which the server could not receive', () =>
    */
   function deathOnLearnerMs(untilMs: number, lateMs: number): number {
     const hearing = new Hearing();
-    const report = (now: number) => hearing.onReport({ sentMs: 0, behindMs: 0 }, now - lateMs, now);
+    const report = (now: number) =>
+      hearing.onReport({ sentMs: 0, behindMs: 0, isFinal: false }, now - lateMs, now);
     return deathMs((now) => (now <= untilMs ? report(now) : undefined), hearing);
   }
 

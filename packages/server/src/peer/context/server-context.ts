@@ -118,6 +118,19 @@ export class ServerContext {
     this.clock.nowMs = nowMs;
     this.clock.wallMs = wallMs;
     this.overload.onTurn(nowMs);
+    this.#compareClocks(nowMs, wallMs);
+  }
+
+  /** Call before the output of a turn is released: the host may have been suspended meanwhile. */
+  checkClocks(): void {
+    this.#compareClocks(this.exactNowMs(), this.ready.exactWallMs() ?? this.clock.wallMs);
+  }
+
+  #compareClocks(nowMs: number, wallMs: number): void {
+    const jumpMs = this.pace.onClocks(nowMs, wallMs);
+    if (jumpMs === 0) return;
+    const causes = 'it was set, or this host was suspended';
+    this.log('info', 'Peer', `The wall clock has jumped ahead by ${jumpMs} ms: ${causes}`);
   }
 
   /** Monotonic, milliseconds; the same throughout a turn. */

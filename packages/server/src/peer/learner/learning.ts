@@ -32,6 +32,7 @@ import type { QuorumLink } from '../member/peer-links.ts';
 import { RoleHost } from '../member/role-host.ts';
 import { FollowerPressure } from '../overload/follower-pressure.ts';
 import { LearnerSequencer } from './learner-sequencer.ts';
+import { LeaseCheck } from './lease-check.ts';
 import { ObserverService } from './observer-service.ts';
 import { SnapshotIntake } from './snapshot-intake.ts';
 import { StateCheck } from './state-check.ts';
@@ -66,6 +67,8 @@ export class Learning extends RoleHost implements LearnerHost {
   order: LearnerSequencer | null = null;
   /** Null until UPTODATE, or if this server does not serve observers. */
   observers: ObserverService | null = null;
+  /** Null until UPTODATE, or if the leader gives no leases. */
+  leaseCheck: LeaseCheck | null = null;
   /**
    * Memory differs from disk: the log was truncated but not reloaded, or a received snapshot is not
    * durable yet. If the role ends in this state, recovery follows (scenario S3).
@@ -407,6 +410,9 @@ export class Learning extends RoleHost implements LearnerHost {
     const { requests, kept } = clients;
     const order = new LearnerSequencer(this.server, requests, this.learner, this.leaderVersion);
     this.order = order;
+    if (this.leaderVersion >= Since.LEASES) {
+      this.leaseCheck = new LeaseCheck(this.server.pace, clients.leases, this.learner, order);
+    }
     if (this.#pressure === null) this.#beginHeadroomReports();
     this.screenKept();
     kept.claim(order);
@@ -481,9 +487,17 @@ export class Learning extends RoleHost implements LearnerHost {
 
   takeTouches(): Uint8Array {
     if (this.order === null) return new Uint8Array(0);
-    if (this.leaderVersion >= Since.LEASES) this.parts.clients.leases.closeIdle();
+    if (this.leaderVersion >= Since.LEASES) this.parts.clients.leases.beforeReport(this.order);
     this.observers?.holdSilent();
     return this.order.takeTouches();
+  }
+
+  /** The server is stopping, and has closed its clients' connections. */
+  reportLast(): void {
+    if (this.order === null) return;
+    this.observers?.holdAll();
+    this.abandon('this server is stopping');
+    this.learner.report(true);
   }
 
   onSyncAnswer(): void {
@@ -506,6 +520,7 @@ export class Learning extends RoleHost implements LearnerHost {
     this.learner.tick();
     this.observers?.master.tick(this.server.overload.writes.refusals);
     if (!this.learner.serving) return;
+    this.leaseCheck?.tick();
     this.#pressure?.tick();
     const doubt = this.stateCheck.tick();
     if (doubt !== null) this.leave(doubt);

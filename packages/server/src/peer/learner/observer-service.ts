@@ -16,6 +16,7 @@ import type { HistoryStream, LearnerOwner, SnapshotStream, SyncKind } from '../.
 import type { QuorumLink } from '../member/peer-links.ts';
 import type { RoleHost } from '../member/role-host.ts';
 import type { LearnerSequencer } from './learner-sequencer.ts';
+import { isLeaseCheck } from './lease-check.ts';
 import { ObserverSessions } from './observer-sessions.ts';
 
 /** The follower that serves the observers. */
@@ -111,6 +112,11 @@ export class ObserverService implements ObserverMasterHost {
     this.master.stop(reason);
   }
 
+  /** Call before a final report, which ends the leader's own wait for the observers' leases. */
+  holdAll(): void {
+    for (const observer of this.master.handlers.values()) this.onLearnerGone(observer);
+  }
+
   get witness(): ObserverMasterHost['witness'] {
     return this.#role.witness;
   }
@@ -144,6 +150,8 @@ export class ObserverService implements ObserverMasterHost {
   }
 
   onLearnerSync(answer: () => void, request: ForwardedRequest): void {
+    // The leader must first get what the observer has just reported.
+    if (isLeaseCheck(request)) this.#role.learner.report();
     this.#order.awaitSync(answer);
     this.#role.learner.forward(request);
   }
@@ -207,6 +215,7 @@ export class ObserverService implements ObserverMasterHost {
 
   /** Touches the observer's sessions for the rest of its lease, but for at most `msMax`. */
   #hold(observer: LearnerHandler, msMax: number): void {
+    if (observer.hearing.isFinal) return;
     const { sessions } = this.#role.server.state.database;
     const silentMs = this.nowMs() - observer.hearing.heardMs;
     for (const [hi, lo] of this.sessions.ownedBy(observer)) {

@@ -32,7 +32,7 @@ export class Pinger implements EndpointOwner {
 
   /** Whether it pings often enough to keep its session. */
   get isPunctual(): boolean {
-    return this.#everyUs <= this.#timeoutMs * 900;
+    return this.#everyUs <= this.#timeoutMs * 975;
   }
 
   onOpen(): void {

@@ -80,7 +80,7 @@ export class LeaderFixture {
   answer(link: ScriptLink, touches: Uint8Array = new Uint8Array(0)): void {
     const w = new JuteWriter();
     w.raw(touches, 0, touches.length);
-    writeReport(w, { sentMs: this.host.now, behindMs: 0 });
+    writeReport(w, { sentMs: this.host.now, behindMs: 0, isFinal: false });
     const stamp = encodeStamp(this.leader.stamp);
     this.leader.onPacket(link, packetOf(PacketType.PING, 0, w.toBytes(), stamp));
   }

@@ -270,7 +270,7 @@ describe('a synchronized observer', () => {
       0,
       data((w) => {
         w.int(4000);
-        writeReport(w, { sentMs: 0, behindMs: 0 });
+        writeReport(w, { sentMs: 0, behindMs: 0, isFinal: false });
       }),
     );
     const request = (opcode: number): Uint8Array =>

@@ -130,7 +130,9 @@ export class ObserverMaster implements RequestsOwner, Pinged {
     for (const handler of this.handlers.values()) {
       const { state, hasLease, hearing, upToDateMs } = handler;
       if (state !== 'broadcast' || !hasLease) continue;
-      if (Math.max(hearing.heardMs, upToDateMs) < silentSinceMs) silent.push(handler);
+      // After a jump of the clock, the age of an earlier report is unknown.
+      const isUndated = Math.max(handler.pingedMs, upToDateMs) <= this.#host.pace.jumpedMs;
+      if (isUndated || Math.max(hearing.heardMs, upToDateMs) < silentSinceMs) silent.push(handler);
       else oldestMs = Math.min(oldestMs, Math.max(hearing.reportedMs, upToDateMs));
     }
     return { behindMs: now - oldestMs, silent };

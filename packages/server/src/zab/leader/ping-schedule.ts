@@ -45,8 +45,10 @@ export class PingSchedule {
 
   /** Sends the PINGs that are due. Returns true after a round to all learners. */
   beat(): boolean {
-    const { pingMs } = this.#host.pace;
-    const { handlers, confirmedMs } = this.#owner;
+    const { pingMs, jumpedMs } = this.#host.pace;
+    const { handlers, confirmedMs: ownMs } = this.#owner;
+    // A lease of unknown age is not passed on.
+    const confirmedMs = ownMs > jumpedMs ? ownMs : Number.NEGATIVE_INFINITY;
     const now = this.#host.nowMs();
     const isDue = now >= this.#nextMs;
     const stamp = Math.max(Math.floor(now * STAMPS_PER_MS), this.stamp + 1);

@@ -99,14 +99,22 @@ export class LearnerTraffic {
     if (this.#hasLease && this.#watch.heardMs >= dueMs) this.#report(this.history.lastSeen);
   }
 
-  #report(zxid: number): void {
+  /** Reports without waiting for a PING, if the leader gives leases. See `Report.isFinal`. */
+  reportNow(isFinal: boolean): void {
+    const mayBeFinal = this.#host.leaderVersion >= Since.FINAL_REPORT;
+    if (this.#hasLease) this.#report(this.history.lastSeen, isFinal && mayBeFinal);
+  }
+
+  #report(zxid: number, isFinal = false): void {
     const host = this.#host;
     const touches = host.takeTouches();
     this.#reportedMs = host.nowMs();
     const w = this.#request;
     w.reset();
     w.raw(touches, 0, touches.length);
-    if (this.#hasLease) writeReport(w, { sentMs: host.nowMs(), behindMs: host.observersBehindMs });
+    if (this.#hasLease) {
+      writeReport(w, { sentMs: host.nowMs(), behindMs: host.observersBehindMs, isFinal });
+    }
     // Never send a null touch table, even if it is empty: that crashes a Java leader's handler.
     this.#link.send(PacketType.PING, zxid, w.toBytes(), this.#stamp);
   }

@@ -268,6 +268,10 @@ export class Learner {
     this.#traffic?.forward(request);
   }
 
+  report(isFinal = false): void {
+    this.#traffic?.reportNow(isFinal);
+  }
+
   /** Yields the logged but uncommitted proposals, oldest first. */
   unapplied(): Iterable<Proposal> {
     return this.#traffic?.history.unapplied() ?? [];
