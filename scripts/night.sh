@@ -12,7 +12,7 @@ damage 5,000 simulation seeds with disk damage
 timing 5,000 simulation seeds that check the guarantees about time
 scarcity 5,000 simulation seeds with small limits of memory and disk
 model the model of Zab with commit on the follower, checked by Spin (root)
-network real servers in network namespaces: blips, partitions, slow links, DNS (peers, root)
+network real servers in network namespaces: partitions, slow links, firewalls, DNS (peers, root)
 gray Zabra and Apache in 40 scenarios with one sick member, and fixed scenarios (peers, root)
 chaos three and five real servers under faults and disk damage, 20 minutes (peers)
 limits servers in control groups of 192 and 512 MiB and on small disks, filled up (peers, root)

@@ -14,27 +14,14 @@ import { ProxiedEnsemble } from './proxied-ensemble.ts';
 
 const ZABRA: readonly ServerKind[] = ['zabra', 'zabra', 'zabra'];
 
-type Three = [ServerProcess, ServerProcess, ServerProcess];
-
 const clientOf = ({ clientPort }: ServerProcess) => connect(`127.0.0.1:${clientPort}`);
-
-/** Starts three servers so that the last one leads. */
-async function startLedByLast(ensemble: TestEnsemble): Promise<Three> {
-  const [one, two, leader] = ensemble.servers as Three;
-  for (const server of [leader, two]) server.start();
-  await Promise.all([leader, two].map((server) => server.waitUntilServing(60_000)));
-  one.start();
-  await one.waitUntilServing(60_000);
-  assert.equal(await ensemble.leader(), leader);
-  return [one, two, leader];
-}
 
 describe('a sync', () => {
   it('and a read return no old value on a leader that was deposed unawares', async () => {
     const proxies = new ProxiedEnsemble();
     await TestEnsemble.run({ kinds: ZABRA }, async (ensemble) => {
       await proxies.interpose(ensemble);
-      const [one, two, leader] = await startLedByLast(ensemble);
+      const [one, two, leader] = await ensemble.startLedByLast();
       const reader = await clientOf(leader);
       await reader.create('/value', 'old');
       proxies.reset(3);
@@ -53,7 +40,7 @@ describe('a sync', () => {
   it('waits until followers have confirmed the leader, also if they run Apache', async () => {
     const kinds = ['apache-3.9.5', 'apache-3.8.0', 'zabra'] as const;
     await TestEnsemble.run({ kinds }, async (ensemble) => {
-      const [one, two, leader] = await startLedByLast(ensemble);
+      const [one, two, leader] = await ensemble.startLedByLast();
       const zk = await clientOf(leader);
       for (const [frozen, thawed] of [
         [one, two],

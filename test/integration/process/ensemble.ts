@@ -3,6 +3,7 @@
  * directory that is removed at the end. Members may run different implementations.
  */
 
+import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -28,6 +29,8 @@ export interface EnsembleOptions {
   /** Lines added to every zoo.cfg. */
   readonly extra?: readonly string[];
 }
+
+type Three = [ServerProcess, ServerProcess, ServerProcess];
 
 const PORTS_PER_SERVER = 6;
 const PROVIDER = 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider';
@@ -128,6 +131,17 @@ export class TestEnsemble {
       await this.end(true);
       throw error;
     }
+  }
+
+  /** Starts three servers so that the last one leads. */
+  async startLedByLast(): Promise<Three> {
+    const [one, two, leader] = this.servers as Three;
+    for (const server of [leader, two]) server.start();
+    await Promise.all([leader, two].map((server) => server.waitUntilServing(60_000)));
+    one.start();
+    await one.waitUntilServing(60_000);
+    assert.equal(await this.leader(), leader);
+    return [one, two, leader];
   }
 
   /** Waits for a leader and returns it. */

@@ -1,5 +1,6 @@
 /** The network faults that the tests and `npm run bench:network` apply to real servers. */
 
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@zabra/client';
 import type { EnsembleOptions, TestEnsemble } from '../../integration/process/ensemble.ts';
@@ -38,6 +39,18 @@ export const blip =
 
 export const followerStopped: Fault = ({ server, follower }) => stop(server(follower), 2500);
 
+export const leaderStopped =
+  (ms: number): Fault =>
+  ({ server, leader }) =>
+    stop(server(leader), ms);
+
+/** Only the connections to the leader stall, as in a service mesh that carries just that port. */
+export const quorumPortStalled: Fault = async ({ network, server, leader }) => {
+  const config = readFileSync(server(leader).configFile, 'utf8');
+  network.blockPort(Number(new RegExp(`^server\\.${leader}=.*?:(\\d+):`, 'm').exec(config)?.[1]));
+  await sleep(2500);
+};
+
 export const followerCutOff: Fault = async ({ network, sids, follower }) => {
   network.separate([follower], sids);
   await sleep(15_000);
@@ -75,7 +88,7 @@ export const largeWrites: Fault = async ({ server, leader }) => {
   await zk.close();
 };
 
-async function stop(server: ServerProcess, ms: number): Promise<void> {
+export async function stop(server: ServerProcess, ms: number): Promise<void> {
   server.freeze(true);
   await sleep(ms);
   server.freeze(false);

@@ -62,6 +62,25 @@ export class Namespaces {
     this.block(others, some);
   }
 
+  /** Drops all packets of the connections to this port of a member. */
+  blockPort(port: number): void {
+    for (const namespace of this.#members) {
+      run(namespace, `iptables -w -A INPUT -p tcp -m multiport --ports ${port} -j DROP`);
+    }
+  }
+
+  /**
+   * Gives each member a firewall that forgets a connection after it was idle for this long, and
+   * then drops its packets. Call it before the servers start.
+   */
+  forgetIdle(seconds: number): void {
+    const prefix = 'net.netfilter.nf_conntrack_tcp';
+    for (const namespace of this.#members) {
+      run(namespace, 'iptables -w -t mangle -A PREROUTING -m conntrack --ctstate INVALID -j DROP');
+      run(namespace, `sysctl -w ${prefix}_loose=0 ${prefix}_timeout_established=${seconds}`);
+    }
+  }
+
   heal(): void {
     for (const namespace of this.#members) run(namespace, 'iptables -w -F INPUT');
   }
