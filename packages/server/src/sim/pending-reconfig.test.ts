@@ -106,3 +106,26 @@ it('G6: the leader stays when all election ports change, and the new ports elect
   drill.server(leader).kill();
   drill.waitFor('another leader', () => drill.leader() > 0);
 });
+
+describe("a reconfiguration that changes the leader's quorum port", () => {
+  for (const via of [1, 2, 3]) {
+    it(`is answered by server ${via} only once the next leader serves`, () => {
+      const drill = started(3);
+      const leader = drill.leader();
+      const answers: [code: number, hasNextLeader: boolean][] = [];
+      const client = drill.client([via], ({ code }) => {
+        answers.push([code, ![-1, leader].includes(drill.leader())]);
+      });
+      client.submit(new ReconfigRequest(lineOf(leader, '2889:3888'), null, null, -1));
+      drill.waitFor('the reply', () => answers.length > 0);
+      assert.deepEqual(answers, [[ErrorCode.OK, true]]);
+    });
+  }
+});
+
+it('a leader that is asked to remove itself answers before it closes the connection', () => {
+  const drill = started(3);
+  const leader = drill.leader();
+  const removal = new ReconfigRequest(null, String(leader), null, -1);
+  assert.equal(drill.ask(removal, leader)?.code, ErrorCode.OK);
+});

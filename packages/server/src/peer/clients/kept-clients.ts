@@ -154,6 +154,16 @@ export class KeptClients {
     kept.inFlight.apply(proposal);
   }
 
+  /**
+   * A reconfiguration ends the role. Its reply waits for the next one, so that the operator finds a
+   * leader afterwards (ADR 56).
+   */
+  deferReconfigReply(): void {
+    const connection = this.#requests.reconfigurer;
+    this.#requests.reconfigurer = null;
+    if (connection?.state === 'open') connection.awaitsLeader = true;
+  }
+
   #withhold(): void {
     for (const connection of this.#connections.values()) {
       const hasClient = connection.session !== null || connection.state === 'connecting';
@@ -241,7 +251,10 @@ export class KeptClients {
   /** Called when all connections are being closed. */
   dissolve(): void {
     for (const connection of this.#connections.values()) {
-      if (connection.awaitsLeader && !connection.destroy) connection.closeNow();
+      if (!connection.awaitsLeader || connection.destroy) continue;
+      if (this.#kept?.isTentative === true) connection.closeNow();
+      else connection.awaitsLeader = false;
+      this.#server.ready.touch(connection);
     }
     this.#scheduler.isHeld = false;
     this.#kept = null;

@@ -48,6 +48,8 @@ const MOVED = Object.assign(new ApplyResult(), { code: ErrorCode.SESSIONMOVED })
 export class Requests implements OrderClient {
   /** Null while this server is not serving clients. */
   order: WriteSequencer | null = null;
+  /** The connection that was last sent the reply to a reconfiguration. */
+  reconfigurer: ClientConnection | null = null;
   /** Set before the first connection. */
   opener: SessionOpener | null = null;
   readonly admission: Admission;
@@ -219,6 +221,7 @@ export class Requests implements OrderClient {
     const code = isLocalRefusal
       ? pending.err
       : state.reply(result, pending.opcode, pending, connection.bytes);
+    if (pending.opcode === OpCode.reconfig) this.reconfigurer = connection;
     this.#replies.finish(pending, frame, code);
   }
 

@@ -8,29 +8,12 @@
  * round covers the sessions whose handshake completed during the first.
  */
 
-import { OpCode } from '@zabra/protocol';
 import type { Learner } from '../../zab/learner/learner.ts';
 import type { MemberPace } from '../../zab/member-pace.ts';
-import type { ForwardedRequest } from '../../zab/packet.ts';
 import type { SessionLeases } from '../clients/session-leases.ts';
 import type { LearnerSequencer } from './learner-sequencer.ts';
 
 const ROUND_COUNT = 2;
-/** The sync belongs to no session. Its body is the path "/". */
-const SYNC: ForwardedRequest = {
-  sessionHi: 0,
-  sessionLo: 0,
-  cxid: 0,
-  opcode: OpCode.sync,
-  buffer: Uint8Array.of(0, 0, 0, 1, 0x2f),
-  start: 0,
-  end: 5,
-  identities: [],
-};
-
-export function isLeaseCheck({ sessionHi, sessionLo }: ForwardedRequest): boolean {
-  return sessionHi === SYNC.sessionHi && sessionLo === SYNC.sessionLo;
-}
 
 export class LeaseCheck {
   readonly #pace: MemberPace;
@@ -64,9 +47,8 @@ export class LeaseCheck {
   #beginRound(): void {
     this.#leases.restateAll();
     this.#learner.report();
-    this.#order.awaitSync(() => {
+    this.#order.catchUp(() => {
       if (--this.#roundsLeft > 0) this.#beginRound();
     });
-    this.#learner.forward(SYNC);
   }
 }

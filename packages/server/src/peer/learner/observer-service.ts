@@ -16,7 +16,6 @@ import type { HistoryStream, LearnerOwner, SnapshotStream, SyncKind } from '../.
 import type { QuorumLink } from '../member/peer-links.ts';
 import type { RoleHost } from '../member/role-host.ts';
 import type { LearnerSequencer } from './learner-sequencer.ts';
-import { isLeaseCheck } from './lease-check.ts';
 import { ObserverSessions } from './observer-sessions.ts';
 
 /** The follower that serves the observers. */
@@ -150,8 +149,8 @@ export class ObserverService implements ObserverMasterHost {
   }
 
   onLearnerSync(answer: () => void, request: ForwardedRequest): void {
-    // The leader must first get what the observer has just reported.
-    if (isLeaseCheck(request)) this.#role.learner.report();
+    // The observer's own sync must not overtake its report (`lease-check.ts`).
+    if (request.sessionHi === 0 && request.sessionLo === 0) this.#role.learner.report();
     this.#order.awaitSync(answer);
     this.#role.learner.forward(request);
   }

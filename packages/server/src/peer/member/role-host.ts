@@ -57,7 +57,10 @@ export abstract class RoleHost implements CommitSink {
     this.storage = parts.server.disk;
     this.txnLog = parts.server.disk.txnLog;
     this.committedLog = parts.server.committedLog;
-    this.reconfig = new RoleReconfig(parts.server, parts.reconfiguration, leaderSid);
+    this.reconfig = new RoleReconfig(parts.server, parts.reconfiguration, leaderSid, () => {
+      // An older leader may make us close the connection, which would lose the reply.
+      if (!campaign.hasOlderMember) parts.clients.kept.deferReconfigReply();
+    });
     this.commits = this;
     this.#onLeft = onLeft;
   }

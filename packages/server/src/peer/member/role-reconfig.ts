@@ -32,14 +32,21 @@ export class RoleReconfig implements ReconfigHost {
   readonly #server: Server;
   readonly #reconfiguration: Reconfiguration;
   readonly #leaderSid: number;
+  readonly #onAppointed: () => void;
   readonly #reader = new JuteReader();
   /** The configuration from NEWLEADER, if it was newer than the committed one. */
   #newLeader: EnsembleConfig | null = null;
   /** The epoch of NEWLEADER. */
   #epoch = -1;
 
-  /** `leaderSid` is our own when we lead. */
-  constructor(server: Server, reconfiguration: Reconfiguration, leaderSid: number) {
+  /** `leaderSid` is our own when we lead. `onAppointed` is called if a commit ends the role. */
+  constructor(
+    server: Server,
+    reconfiguration: Reconfiguration,
+    leaderSid: number,
+    onAppointed: () => void,
+  ) {
+    this.#onAppointed = onAppointed;
     this.#server = server;
     this.#reconfiguration = reconfiguration;
     this.#leaderSid = leaderSid;
@@ -82,6 +89,7 @@ export class RoleReconfig implements ReconfigHost {
     const isSameRole = isObserver === this.#membership.isObserver;
     if (isSameRole && leaderSid === this.#leaderSid && this.#keepsLeader(from)) return null;
     this.#reconfiguration.appoint(leaderSid, zxid);
+    this.#onAppointed();
     return `configuration 0x${zxidToHex(zxid)} makes server ${leaderSid} the leader`;
   }
 
