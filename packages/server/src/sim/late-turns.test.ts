@@ -40,17 +40,21 @@ function begin(voterCount: number, isAtLeader: boolean): Scene & { readonly sid:
 function noNews(): void {}
 
 describe('sessions of a server that runs only in short time slices', () => {
-  for (const [name, voterCount] of [
-    ['stands alone', 1],
-    ['leads', 3],
-  ] as const) {
-    it(`survive if it ${name}`, () => {
-      const { drill, sid, leader } = begin(voterCount, true);
-      drill.setPace(sid, SLICES);
-      drill.run(60_000);
-      assert.equal(drill.countOf(leader, EXPIRY), 0);
-    });
-  }
+  it('survive if it stands alone', () => {
+    const { drill, sid } = begin(1, true);
+    drill.setPace(sid, SLICES);
+    drill.run(60_000);
+    assert.equal(drill.countOf(sid, EXPIRY), 0);
+  });
+
+  it('survive if it leads, and their clients move when it is replaced', () => {
+    const { drill, leader } = begin(3, false);
+    drill.setPace(leader, SLICES);
+    const expired: string[] = [];
+    drill.ensemble.checkers.clientWire.onExpired = (session) => expired.push(session);
+    drill.run(60_000);
+    assert.deepEqual(expired, []);
+  });
 
   it('survive if it follows, and their clients move when it can no longer answer', () => {
     const { drill, sid, leader } = begin(3, false);

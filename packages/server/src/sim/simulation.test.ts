@@ -60,8 +60,8 @@ describe('simulate', () => {
     };
     const drawn = drawPlan(new Prng(59_555_226_781).fork());
     const plan = { ...drawn, workload: { ...drawn.workload, operationsPerSecond: 20 } };
-    assert.equal(simulate(125, { onLine }, plan).failure, null);
-    assert.deepEqual(helped, ['1']);
+    assert.equal(simulate(86, { onLine }, plan).failure, null);
+    assert.deepEqual(helped, ['2']);
   });
 
   it('assigns no second history id if a leader did not propagate the first (seed 1660)', () => {
@@ -102,18 +102,6 @@ describe('simulate', () => {
     const { failure, plan } = simulate(340_138_907_895, null);
     assert.ok(plan.hasObserverMasters);
     assert.equal(failure, null);
-  });
-
-  it('lets a member whose log holds only a session yield to one with data', () => {
-    let hasYielded = false;
-    const onLine = (_atUs: number, where: string, what: string): void => {
-      hasYielded ||= where === 'server 5' && what.includes('Preferring server');
-    };
-    assert.equal(
-      simulate(33, { onLine }, drawPlan(new Prng(227_772_876_788).fork())).failure,
-      null,
-    );
-    assert.ok(hasYielded);
   });
 
   it('keeps an empty voter waiting while the member with the newest history cannot lead', () => {

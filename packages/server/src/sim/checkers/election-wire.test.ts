@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { JuteWriter, ServerState, writeInit, writeNotification } from '@zabra/protocol';
 import { DamageDrill } from '../damage-drill.test-kit.ts';
+import { Drill } from '../drill.test-kit.ts';
 import { ELECTION_PORT } from '../world/member-config.ts';
 import { ElectionWire } from './election-wire.ts';
 import { ONE, WireBench } from './wire.test-kit.ts';
@@ -47,6 +48,24 @@ describe('ElectionWire', () => {
     wire.onSent(bench.learner, 2, w.toBytes());
     votes(bench, wire, history.currentEpoch, history.lastZxid);
     assert.throws(() => votes(bench, wire, 0, 0), /votes for epoch 0/);
+  });
+
+  it('lets a member whose log holds only a session yield', () => {
+    const drill = new Drill();
+    drill.start();
+    drill.settle();
+    drill.client([2], () => undefined);
+    drill.run(200);
+    const { ledger, durability } = drill.ensemble.checkers;
+    const bench = new WireBench(ELECTION_PORT);
+    const wire = new ElectionWire(ledger, durability, () => undefined);
+    assert.equal(durability.history(2).lastZxid, ONE);
+    wire.forgetEarlier(2, durability.history(2));
+    const w = new JuteWriter();
+    writeInit(w, 2, [{ host: '10.0.0.2', port: 3888 }], false);
+    wire.onSent(bench.learner, 2, w.toBytes());
+    votes(bench, wire, 0, 0);
+    assert.throws(() => votes(bench, wire, 1, 0), /votes for epoch 1/);
   });
 
   it('forgets disk states from before the process started', () => {

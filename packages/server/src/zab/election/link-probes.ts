@@ -30,7 +30,8 @@ export interface Prober {
 
 export class LinkProbes {
   readonly #host: Prober;
-  #dueMs = 0;
+  /** Null before the first role. Its election has just used the connections. */
+  #dueMs: number | null = null;
 
   constructor(host: Prober) {
     this.#host = host;
@@ -39,6 +40,7 @@ export class LinkProbes {
   /** Call once per turn while the member leads or follows. */
   tick(): void {
     const host = this.#host;
+    this.#dueMs ??= host.nowMs() + INTERVAL_MS;
     if (host.nowMs() < this.#dueMs) return;
     this.#dueMs = host.nowMs() + INTERVAL_MS;
     if (!isVoterOfAny(host.verifiers, host.sid)) return;
