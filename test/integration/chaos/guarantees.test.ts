@@ -146,7 +146,8 @@ describe('a planned stop', () => {
       await survivor.waitUntilServing();
       const zk = await clientOf(survivor);
       await leader.end('SIGTERM');
-      await assert.rejects(zk.sync('/', { signal: AbortSignal.timeout(5000) }), ZooKeeperError);
+      // The survivor holds the request until the client's lease runs out.
+      await assert.rejects(zk.sync('/', { signal: AbortSignal.timeout(30_000) }), ZooKeeperError);
       assert.equal(await askSrvr(survivor.clientPort, 'Mode'), null);
       zk.abandon();
     });

@@ -79,6 +79,12 @@ export class LeaderBroadcast {
     return this.#proposals.count === 0 && this.#proposals.syncCount === 0;
   }
 
+  /** The next zxid to commit, if this server has not stored it yet; otherwise -1. */
+  get awaitedZxid(): number {
+    const { count, lastCommitted } = this.#proposals;
+    return count > 0 && this.#host.storage.syncedZxid <= lastCommitted ? lastCommitted + 1 : -1;
+  }
+
   /** Whether commits wait for this server's disk alone, while the followers have nothing to do. */
   get isHoldingBack(): boolean {
     if (this.#proposals.count === 0 || !this.#isDiskBehind) return false;

@@ -26,6 +26,7 @@ export interface LeaderTimersOwner extends HandOverOwner, Pinged {
   readonly isOver: boolean;
   readonly established: boolean;
   readonly isHoldingBack: boolean;
+  readonly awaitedZxid: number;
   drop(handler: LearnerHandler, why: string): void;
 }
 
@@ -85,7 +86,7 @@ export class LeaderTimers {
     if (owner.lastProposed < 0) return null;
     if (owner.established && !this.isRetiring) {
       this.#rollover.tick(owner.lastProposed);
-      const fault = this.#slowDisk.tick(owner.isHoldingBack);
+      const fault = this.#slowDisk.tick(owner.isHoldingBack, owner.awaitedZxid);
       if (fault !== null) return fault;
       this.#starved.tick(owner.handlers);
     }

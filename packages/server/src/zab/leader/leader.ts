@@ -250,6 +250,11 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
     return this.#clock.handOver.isDraining;
   }
 
+  /** See `LeaderBroadcast.awaitedZxid`. */
+  get awaitedZxid(): number {
+    return this.#broadcast?.awaitedZxid ?? -1;
+  }
+
   /** See `LeaderBroadcast.isHoldingBack`. */
   get isHoldingBack(): boolean {
     return this.#broadcast?.isHoldingBack ?? false;

@@ -5,6 +5,9 @@
  * That alone does not blame the leader, because all disks may be equally slow. What counts is the
  * time for which commits wait although a quorum of followers has stored every proposal, and so has
  * nothing to do. That time adds up, and is forgiven at half the rate while they have work.
+ *
+ * The leader also steps down if a commit has waited for syncLimit and its disk still lacks that
+ * transaction. Voters that it cannot reach may then form a quorum with its followers.
  */
 
 import type { LeaderHost } from '../zab-host.ts';
@@ -22,6 +25,9 @@ export class SlowDisk {
   #idleMs = 0;
   /** Whether the followers were idle in the previous turn. */
   #wasHolding = false;
+  /** The commit that waits without this disk having stored it, and since when. */
+  #awaitedZxid = -1;
+  #awaitedMs = 0;
   /** The earliest time for the next attempt at a transfer. */
   #retryMs = 0;
 
@@ -32,7 +38,7 @@ export class SlowDisk {
   }
 
   /** Call once per turn while established. Returns why the leader must step down, or null. */
-  tick(isHolding: boolean): string | null {
+  tick(isHolding: boolean, awaitedZxid: number): string | null {
     const { limits, pace } = this.#host;
     const now = this.#host.nowMs();
     // A pause of this process says nothing about its disk.
@@ -42,6 +48,10 @@ export class SlowDisk {
     this.#tickedMs = now;
     this.#wasHolding = isHolding;
     const syncLimitMs = limits.syncLimitTicks * limits.tickTimeMs;
+    if (awaitedZxid < 0 || awaitedZxid !== this.#awaitedZxid) this.#awaitedMs = now;
+    this.#awaitedZxid = awaitedZxid;
+    const stalledMs = now - this.#awaitedMs;
+    if (stalledMs > syncLimitMs) return `the disk has stalled a commit for ${stalledMs} ms`;
     if (!isHolding || idleMs <= TRANSFER_TICKS * limits.tickTimeMs) return null;
     const reason = `the disk has kept the followers waiting for ${Math.round(idleMs)} ms`;
     return this.#resign(reason, idleMs > syncLimitMs);
