@@ -5,9 +5,16 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { Prng } from '@zabra/protocol';
 import { QUIET_PLAN } from './quiet-plan.test-kit.ts';
 import { simulate } from './simulation.ts';
+import { Stage } from './timing/stage.ts';
+import { drawTimingPlan } from './timing/timing-plan.ts';
+import { Trace } from './trace.ts';
+import { MAJORITIES } from './world/hierarchy.ts';
+import { OBSERVER_MASTER_PORT, sidOf } from './world/member-config.ts';
 import type { Plan } from './world/plan.ts';
+import { SimClock } from './world/sim-clock.ts';
 
 const PLAN: Plan = {
   ...QUIET_PLAN,
@@ -39,6 +46,29 @@ describe('observers attached to followers', () => {
       assert.deepEqual(new Set(masters.map(({ role }) => role)), new Set(['FOLLOWING']));
     }
   });
+
+  for (const [what, inject] of Object.entries<(stage: Stage, sid: number) => void>({
+    freezes: (stage, sid) => stage.server(sid).pause(60_000_000),
+    'loses power': (stage, sid) => stage.server(sid).cutPower(),
+    'is cut off': (stage, sid) => stage.separate([sid], stage.sids),
+  })) {
+    it(`are served again after syncLimit, as on Apache, if their master ${what}`, () => {
+      const [prng, clock] = [new Prng(1), new SimClock()];
+      const members = { voterCount: 3, observerCount: 1, hasObserverMasters: true };
+      const plan = { ...drawTimingPlan(prng), ...members, hierarchy: MAJORITIES };
+      const stage = new Stage(plan, prng, clock, new Trace(clock, null));
+      stage.openForResidents();
+      const masterOf = (): number => {
+        const links = [...stage.net.connections].map(({ acceptor }) => acceptor);
+        return sidOf(links.findLast(({ port }) => port === OBSERVER_MASTER_PORT)?.host ?? '');
+      };
+      const first = masterOf();
+      inject(stage, first);
+      stage.run(stage.syncLimitMs + 1500);
+      assert.notEqual(masterOf(), first);
+      assert.equal(stage.status(4)?.serving, true);
+    });
+  }
 
   it('find other masters when members crash, pause or are partitioned', () => {
     const faults = { ...QUIET_PLAN.faults, kill: 5, powerCut: 2, isolate: 2, pause: 1, cut: 3 };

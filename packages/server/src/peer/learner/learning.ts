@@ -517,6 +517,7 @@ export class Learning extends RoleHost implements LearnerHost {
       this.#sayReady = null;
     }
     this.#watchStall();
+    this.#watchMaster();
     this.learner.tick();
     this.observers?.master.tick(this.server.overload.writes.refusals);
     if (!this.learner.serving) return;
@@ -524,6 +525,13 @@ export class Learning extends RoleHost implements LearnerHost {
     this.#pressure?.tick();
     const doubt = this.stateCheck.tick();
     if (doubt !== null) this.leave(doubt);
+  }
+
+  #watchMaster(): void {
+    const { leaderSid, serving, step, watch } = this.learner;
+    if (this.masterSid === leaderSid || !serving || watch.lateness(step) === null) return;
+    this.#master.onSilent();
+    this.leave(`server ${this.masterSid}, this observer's follower, was silent for syncLimit`);
   }
 
   /** A successor that stops answering is not worth the initLimit that an elected leader gets. */

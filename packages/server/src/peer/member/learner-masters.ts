@@ -2,8 +2,8 @@
  * Chooses the server that a learner connects to (quorum-protocol.md 13; ZooKeeper's
  * `QuorumPeer.findLearnerMaster`). A learner normally connects to the leader. If
  * `observerMasterPort` is set, an observer instead tries the followers in a random order, to spread
- * the load. If the observer loses a working connection, it tries the same follower once more. It
- * then tries the next follower.
+ * the load. If the observer loses a working connection, it tries the same follower once more,
+ * unless that follower fell silent. It then tries the next follower.
  */
 
 import { distinctHosts, type HostPort, type Prng } from '@zabra/protocol';
@@ -14,6 +14,8 @@ export interface LearnerMaster {
   readonly addresses: readonly HostPort[];
   /** Called when the observer is up to date with this master. */
   onServing(): void;
+  /** Called when the observer gives up on it. A frozen process would still accept a connection. */
+  onSilent(): void;
 }
 
 export class LearnerMasters {
@@ -42,10 +44,13 @@ export class LearnerMasters {
       const onServing = (): void => {
         this.#keptSid = sid;
       };
-      if (sid >= 0) return { sid, addresses: this.#addressesOf(sid), onServing };
+      const onSilent = (): void => {
+        this.#keptSid = -1;
+      };
+      if (sid >= 0) return { sid, addresses: this.#addressesOf(sid), onServing, onSilent };
     }
     const addresses = membership.quorumAddresses(leaderSid);
-    return { sid: leaderSid, addresses, onServing: () => undefined };
+    return { sid: leaderSid, addresses, onServing: () => undefined, onSilent: () => undefined };
   }
 
   #nextVoter(leaderSid: number): number {
