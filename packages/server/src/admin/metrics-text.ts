@@ -9,6 +9,7 @@ import { collectDefaultMetrics, Gauge, type Metric, Registry } from 'prom-client
 import type { Peer } from '../peer/peer.ts';
 import type { SummaryView } from '../peer/view/metric-spec.ts';
 import type { MetricRow } from '../peer/view/metrics.ts';
+import { NEVER_MS, replaceEventLoopLag } from './event-loop-lag.ts';
 import { javaFamilies } from './java-process.ts';
 import { type Family, familiesOf, type MetricNames, nameIn, rowId } from './metric-families.ts';
 
@@ -21,6 +22,7 @@ export class MetricsText {
   readonly #memoryBytes: number;
   readonly #names: MetricNames;
   readonly #process = new Registry();
+  readonly #updateLag: () => void;
   readonly #quantiles = new RecentQuantiles();
 
   /** `memoryBytes`: the configured budget, 0 for none. */
@@ -29,7 +31,8 @@ export class MetricsText {
     this.#memoryBytes = memoryBytes;
     this.#names = names;
     this.contentType = this.#process.contentType;
-    collectDefaultMetrics({ register: this.#process });
+    collectDefaultMetrics({ register: this.#process, eventLoopMonitoringPrecision: NEVER_MS });
+    this.#updateLag = replaceEventLoopLag(this.#process);
     new Gauge({
       name: 'zabra_memory_budget_bytes',
       help: 'Memory budget set by -Xmx or zabra.memory, in bytes; 0 if neither is set',
@@ -38,6 +41,7 @@ export class MetricsText {
   }
 
   async read(): Promise<string> {
+    this.#updateLag();
     const own = new Registry();
     const rows = this.#source.metrics();
     this.#quantiles.rotate(rows);
