@@ -38,8 +38,12 @@ SUITES=(
   test/local/scenarios
   bench
 )
-# These run in .ci/run: the first is slow, and the second needs the command ss.
-EXCEPT=(test/local/fuzz/fuzz.test.ts packages/server/src/io/net/kernel-queues.test.ts)
+# These run in .ci/run: the first is slow, the second needs the command ss, and the third Linux.
+EXCEPT=(
+  test/local/fuzz/fuzz.test.ts
+  packages/server/src/io/net/kernel-queues.test.ts
+  packages/server/src/io/threads/io-threads.test.ts
+)
 
 part 'build' bash scripts/build.sh
 part 'tests' node scripts/run-tests.mjs "${SUITES[@]}" --except "${EXCEPT[@]}"

@@ -121,6 +121,7 @@ function describeScarcity(total: Counts): string[] {
 function describeEpisodes(total: TimingResult['counts']): string[] {
   return [
     `  stalls        ${total.stall} (and ${total.slowLinks} slow links)`,
+    `  I/O threads   ${total.stalledThread} stalled`,
     `  lost members  ${total.lostLeader} leaders, ${total.lostLearner} learners`,
     `  old leaders   ${total.absentLeader} came back, ${total.reconfigureLeader} were reconfigured`,
     `  resets        ${total.reset + total.brokenLinks}`,

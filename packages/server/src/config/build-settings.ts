@@ -115,6 +115,7 @@ function edgeSettings(values: ConfigValues, identity: Identity): EdgeSettings {
     clientKeepAlive: values.get('clientTcpKeepAlive'),
     linkKeepAlive: values.get('tcpKeepAlive'),
     sharedReads: values.get('zabra.sharedReadBuffer'),
+    ioThreadCount: values.get('zabra.ioThreads'),
     writesDirectly: values.get('zabra.directLog'),
     tls: identity.security.tls,
     quorumTls: identity.security.quorumTls,

@@ -170,6 +170,13 @@ export function zeroOrFrom<Fallback extends number | null>(
   });
 }
 
+/** A decimal number from 0 to `max`. */
+export function upTo(max: number, fallback: number): Rule<number> {
+  return strict('!', fallback, `a number from 0 to ${max}`, (text) => {
+    return /^[0-9]{1,9}$/.test(text) && Number(text) <= max ? Number(text) : undefined;
+  });
+}
+
 const UNITS_MS: ReadonlyMap<string, number> = new Map([
   ['', 3_600_000],
   ['ms', 1],

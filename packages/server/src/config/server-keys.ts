@@ -22,6 +22,7 @@ import {
   ratio,
   strictBool,
   strictInt,
+  upTo,
   warnedInt,
   warnedRatio,
   zeroOrFrom,
@@ -163,6 +164,7 @@ const ROWS = {
   'zabra.keeperExtensions': key(strictBool(false)),
   'zabra.keeperAvailabilityZone': key(anyText()),
   'zabra.sharedReadBuffer': key(strictBool(true)),
+  'zabra.ioThreads': key(upTo(64, 0)),
   'zabra.directLog': key(strictBool(true)),
 
   // Client limits, and the cleanup of containers and TTL znodes.

@@ -26,6 +26,8 @@ export interface EdgeSettings {
   readonly clientKeepAlive: boolean;
   readonly linkKeepAlive: boolean;
   readonly sharedReads: boolean;
+  /** How many threads own the sockets of clients; with 0, the main thread does. */
+  readonly ioThreadCount: number;
   readonly writesDirectly: boolean;
   /** Null if no client port accepts TLS. */
   readonly tls: TlsSettings | null;

@@ -3,27 +3,42 @@
  * the memory limit to the core, and carries out the decisions of `backstop.ts`.
  */
 
-import fs from 'node:fs';
 import os from 'node:os';
-import process from 'node:process';
 import v8 from 'node:v8';
-import vm from 'node:vm';
-import { orElse } from '../config/attempt.ts';
 import { memoryLimitBytes } from '../host/memory-limit.ts';
 import { trimMemory } from '../io/memory-trim.ts';
 import { kernelMemory } from '../io/net/kernel-queues.ts';
+import { collectGarbage, privateBytes } from '../io/process-memory.ts';
+import type { IoThreads } from '../io/threads/io-threads.ts';
 import * as Tuning from '../ops/base/tuning.ts';
-import { capsOf, type MemoryLimit } from '../peer/overload/budget.ts';
+import { capacityOf, capsOf, type MemoryLimit } from '../peer/overload/budget.ts';
 import { Backstop, isNearLimit, lineOf, type ProcessSample } from './backstop.ts';
 
 /** Enlarged receive buffers may take this part of the input account's cap. */
 const RECEIVE_BUFFERS_PART = 1 / 4;
+
+const MIB = 1 << 20;
 
 interface Watched {
   readonly connectionCount: number;
   readonly storedBytes: number;
   readonly throughputBytes: number;
   onMemoryLimit(limit: MemoryLimit): void;
+}
+
+type Threads = Pick<IoThreads, 'count' | 'collectGarbage' | 'limitMemory'>;
+
+/** Why the memory limit has no room for this many I/O threads, or null. */
+export function threadMemoryObjection(count: number, configuredBytes: number): string | null {
+  const { limitBytes, source } = limitOf(configuredBytes);
+  const roomBytes = capacityOf(limitBytes) * (1 - Tuning.CAPACITY_PART_MIN);
+  const countMax = Math.floor(roomBytes / Tuning.IO_THREAD_BYTES);
+  if (count <= countMax) return null;
+  return (
+    `Cannot use zabra.ioThreads=${count}: each thread takes ${Tuning.IO_THREAD_BYTES / MIB} MiB ` +
+    `from the capacity for data, and the memory limit of ${Math.floor(limitBytes / MIB)} MiB ` +
+    `(${source}) has room for ${countMax}. Raise the limit, or use fewer threads`
+  );
 }
 
 /** Whether the memory limit is high enough to spend some tens of MiB on speed. */
@@ -34,16 +49,19 @@ export function hasSpareMemory(configuredBytes: number): boolean {
 export class MemoryWatch {
   readonly #configuredBytes: number;
   readonly #server: Watched;
+  readonly #threads: Threads | null;
   readonly #backstop = new Backstop();
   readonly #heapBytes = v8.getHeapStatistics().heap_size_limit;
   #limit: MemoryLimit;
   /** A container can be resized while it runs, so its limit is read again at this time. */
   #limitAtMs = 0;
   #lookAtMs = 0;
+  #idleLookAtMs = 0;
   #lookAtThroughput = 0;
 
   /** `configuredBytes` is `zabra.memoryLimit`, or 0. */
-  constructor(configuredBytes: number, server: Watched) {
+  constructor(configuredBytes: number, server: Watched, threads: Threads | null = null) {
+    this.#threads = threads;
     this.#configuredBytes = configuredBytes;
     this.#server = server;
     this.#limit = limitOf(configuredBytes);
@@ -55,10 +73,12 @@ export class MemoryWatch {
     return this.#sample().residentBytes > lineOf(this.#limit.limitBytes);
   }
 
-  afterTurn(nowMs: number): void {
+  /** `isIdle`: the server is about to sleep, so a calm process is sampled rarely. */
+  afterTurn(nowMs: number, isIdle = false): void {
     const [server, backstop] = [this.#server, this.#backstop];
     const throughputBytes = server.throughputBytes + kernelMemory.queuedBytes;
-    if (nowMs < this.#lookAtMs && throughputBytes < this.#lookAtThroughput) return;
+    const lookAtMs = isIdle ? this.#idleLookAtMs : this.#lookAtMs;
+    if (nowMs < lookAtMs && throughputBytes < this.#lookAtThroughput) return;
     if (nowMs >= this.#limitAtMs) {
       this.#limit = limitOf(this.#configuredBytes);
       this.#limitAtMs = nowMs + Tuning.LIMIT_READ_MS;
@@ -66,31 +86,38 @@ export class MemoryWatch {
     let sample = this.#sample();
     const startMs = performance.now();
     if (backstop.wantsCollection(sample, startMs)) {
+      this.#threads?.collectGarbage();
       collectGarbage();
       trimMemory();
       sample = this.#sample();
       backstop.onCollected(sample, startMs, performance.now());
     }
     backstop.onSample(sample, server.storedBytes);
-    const { ceilingBytes } = backstop;
+    const threadBytes = (this.#threads?.count ?? 0) * Tuning.IO_THREAD_BYTES;
+    const limit = { ...this.#limit, threadBytes, ceilingBytes: backstop.ceilingBytes };
     const isNear = isNearLimit(sample);
-    server.onMemoryLimit({ ...this.#limit, ceilingBytes, heapBytes: this.#heapBytes, isNear });
+    server.onMemoryLimit({ ...limit, heapBytes: this.#heapBytes, isNear });
     const stored = { dataBytes: server.storedBytes, operationBytes: 0, clientBytes: 0 };
-    const { bufferBytes } = capsOf(
-      { ...this.#limit, ceilingBytes },
-      { ...stored, messageBytes: 0 },
-    );
+    const { bufferBytes } = capsOf(limit, { ...stored, messageBytes: 0 });
     kernelMemory.receiveBytesMax = bufferBytes * RECEIVE_BUFFERS_PART;
     const { residentBytes, limitBytes } = sample;
+    this.#threads?.limitMemory(
+      kernelMemory.receiveBytesMax,
+      lineOf(limitBytes) - this.#kernelBytes,
+    );
     const isCalm = residentBytes <= limitBytes * Tuning.CALM_PART;
     this.#lookAtMs = nowMs + (isCalm ? Tuning.CALM_SAMPLE_MS : Tuning.SAMPLE_MS);
+    this.#idleLookAtMs = isCalm ? nowMs + Tuning.IDLE_SAMPLE_MS : this.#lookAtMs;
     this.#lookAtThroughput = throughputBytes + limitBytes * Tuning.SAMPLE_THROUGHPUT_PART;
+  }
+
+  get #kernelBytes(): number {
+    return this.#server.connectionCount * Tuning.SOCKET_BYTES + kernelMemory.queuedBytes;
   }
 
   #sample(): ProcessSample {
     const { total_physical_size: heapBytes, external_memory: bufferBytes } = v8.getHeapStatistics();
-    const socketBytes = this.#server.connectionCount * Tuning.SOCKET_BYTES;
-    const residentBytes = privateBytes() + socketBytes + kernelMemory.queuedBytes;
+    const residentBytes = privateBytes() + this.#kernelBytes;
     const { limitBytes } = this.#limit;
     return { limitBytes, residentBytes, allocatedBytes: heapBytes + bufferBytes };
   }
@@ -101,25 +128,4 @@ function limitOf(configuredBytes: number): MemoryLimit {
   const limitBytes = memoryLimitBytes();
   const owner = limitBytes < os.totalmem() ? "the container's limit" : "the machine's memory";
   return { limitBytes, source: `${owner}; zabra.memoryLimit overrides it` };
-}
-
-/** The resident size, on Linux without mapped files: the kernel can reclaim those. */
-function privateBytes(): number {
-  const status = orElse('', () => fs.readFileSync('/proc/self/status', 'latin1'));
-  const kib = /^RssAnon:\s*(\d+) kB$/m.exec(status)?.[1];
-  return kib === undefined ? orElse(0, process.memoryUsage.rss) : Number(kib) * 1024;
-}
-
-type Collector = (options?: { type: 'minor' }) => void;
-
-let collector: Collector | null = null;
-
-function collectGarbage(): void {
-  if (collector === null) {
-    v8.setFlagsFromString('--expose-gc');
-    collector = vm.runInNewContext('gc') as Collector;
-  }
-  collector();
-  // V8 frees buffers on another thread. The next collection waits until that thread has finished.
-  collector({ type: 'minor' });
 }

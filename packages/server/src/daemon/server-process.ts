@@ -13,7 +13,13 @@ import { AdminServer } from '../admin/admin-server.ts';
 import { adminPreface, adminWorld } from '../admin/admin-world.ts';
 import { HealthServer } from '../admin/health-server.ts';
 import { closedPortWarning, type HttpPlace } from '../config/admin-settings.ts';
-import { ConfigError, EXIT_HEALTH_PORT, EXIT_WRITE, refusal } from '../config/config-error.ts';
+import {
+  ConfigError,
+  EXIT_HEALTH_PORT,
+  EXIT_UNEXPECTED,
+  EXIT_WRITE,
+  refusal,
+} from '../config/config-error.ts';
 import {
   type DataDirectories,
   hasHistory,
@@ -21,6 +27,7 @@ import {
 } from '../config/data-directories.ts';
 import { protectionsIn } from '../config/protection-keys.ts';
 import type { ServerSettings } from '../config/settings.ts';
+import { coreCount } from '../host/cpu-limit.ts';
 import { systemClock } from '../io/clock.ts';
 import { ConfigFiles } from '../io/disk/config-files.ts';
 import { type SpaceWatch, watchDiskSpace } from '../io/disk/disk-space.ts';
@@ -33,13 +40,14 @@ import { processTimes } from '../io/process-times.ts';
 import { SocketGate } from '../io/net/socket-gate.ts';
 import { openFileMax, watchOpenFiles } from '../io/open-files.ts';
 import { PageReserve } from '../io/page-reserve.ts';
+import { IoThreads } from '../io/threads/io-threads.ts';
 import { serverPrefaces } from '../io/tls/quorum-tls.ts';
 import type { PeerStatus } from '../peer/api/peer-status.ts';
-import type { LogLevel } from '../peer/api/ready.ts';
+import { type LogLevel, TURN_INTERVAL_MS } from '../peer/api/ready.ts';
 import { AUDIT_SOURCE, auditServer } from '../peer/clients/audit-log.ts';
 import { Peer } from '../peer/peer.ts';
 import { SLAB_BYTES_MAX } from '../tree/slabs.ts';
-import { hasSpareMemory, MemoryWatch } from './memory-watch.ts';
+import { hasSpareMemory, MemoryWatch, threadMemoryObjection } from './memory-watch.ts';
 import { tradeMemoryForSpeed } from './speed-flags.ts';
 
 type Tail<T extends readonly unknown[]> = T extends readonly [unknown, ...infer R] ? R : never;
@@ -61,6 +69,7 @@ export class ServerProcess {
   readonly #configs: ConfigFiles | null;
   readonly #peer: Peer;
   readonly #loop: Loop;
+  readonly #threads: IoThreads | null;
   #kerberos: KerberosAdapter | null = null;
   readonly #health: HealthServer | null;
   /** The Prometheus port and the AdminServer. Their failures do not stop the server. */
@@ -96,6 +105,7 @@ export class ServerProcess {
       systemClock.nowMs(),
       systemClock.wallMs(),
     );
+    this.#threads = this.#makeThreads(gate, onExit);
     this.#loop = new Loop({
       machine: this.#peer,
       disk: this.#disk,
@@ -111,11 +121,15 @@ export class ServerProcess {
       network: {
         ...edge,
         gate,
-        prefaces: serverPrefaces(edge, log, this.#peer.tlsStats),
+        prefaces: serverPrefaces(edge, log, this.#peer.tlsStats, this.#threads),
+        threads: this.#threads,
         isMemoryShort: () => this.#memory?.isShort === true,
       },
       afterTurn: (nowMs) => {
-        this.#memory?.afterTurn(nowMs);
+        // Handshakes take memory before the state machine sees their connections.
+        const { ready, tlsStats } = this.#peer;
+        const isIdle = ready.sleepMs > TURN_INTERVAL_MS && tlsStats.handshakes.outstanding === 0;
+        this.#memory?.afterTurn(nowMs, isIdle);
         this.#space?.hurry(this.#peer.diskReportDelayMs);
       },
       onEvents: log,
@@ -132,10 +146,14 @@ export class ServerProcess {
     const { backsUpConfig, directories } = this.#settings.edge;
     if (backsUpConfig) await this.#configs?.backUp().catch(endWith(EXIT_WRITE));
     await this.#openKerberos();
-    this.#peer.ready.processTimes = processTimes;
+    const { ready } = this.#peer;
+    ready.processTimes = () => processTimes(this.#threads?.busyMs ?? 0);
+    ready.processSize = { coreCount: coreCount(), ioThreadCount: this.#threads?.count ?? 0 };
     await watchOpenFiles((count, countMax) => this.#peer.onOpenFiles(count, countMax));
     this.#space = await watchDiskSpace(directories, (spaces) => this.#peer.onDiskSpace(spaces));
-    this.#memory = new MemoryWatch(this.#settings.edge.memoryLimitBytes, this.#peer);
+    await this.#threads?.started();
+    const { memoryLimitBytes } = this.#settings.edge;
+    this.#memory = new MemoryWatch(memoryLimitBytes, this.#peer, this.#threads);
     const isServing = () => this.#peer.status().serving;
     removeMarkerInTime(directories, isServing, (message) => this.#say('warn', 'Peer', message));
     if (this.#health !== null) {
@@ -169,6 +187,20 @@ export class ServerProcess {
       `outstanding requests ${counts.outstandingRequestCount}`,
       `memory ${Math.round(process.memoryUsage.rss() / MIB)} MiB`,
     ].join(', ');
+  }
+
+  #makeThreads(gate: SocketGate, onExit: LoopParts['onExit']): IoThreads | null {
+    const { ioThreadCount: count, sharedReads, memoryLimitBytes } = this.#settings.edge;
+    if (count === 0) return null;
+    const objection = threadMemoryObjection(count, memoryLimitBytes);
+    if (objection !== null) throw refusal(objection);
+    const onDeath = (reason: string): void => {
+      this.#say('error', 'NIOServerCnxnFactory', reason);
+      onExit({ code: EXIT_UNEXPECTED, reason });
+    };
+    const threads = new IoThreads({ count, sharedReads, gate, onDeath });
+    this.#say('info', 'NIOServerCnxnFactory', `I/O threads for client connections: ${count}`);
+    return threads;
   }
 
   async #openKerberos(): Promise<void> {

@@ -8,14 +8,12 @@
  * not visible. cgroup v1 reports their limit in `memory.stat`; v2 does not report it.
  */
 
-import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { orElse } from '../config/attempt.ts';
 import { refusal } from '../config/config-error.ts';
 import { heapFlag, splitFlags } from '../config/jvm-flags.ts';
+import { groupDirectories, textOf } from './control-groups.ts';
 
-const MOUNT = 'sys/fs/cgroup';
 const INHERITED_LIMIT = /^hierarchical_memory_limit (\d+)$/m;
 
 /** The files with the limit at which the kernel kills a process, in cgroup v2 and v1. */
@@ -34,7 +32,7 @@ export interface MemoryGroup {
 /** The cgroup with the lowest limit in these files; null if none is below the machine's memory. */
 export function tightestGroup(files: readonly string[], root = '/'): MemoryGroup | null {
   let tightest: MemoryGroup | null = null;
-  for (const directory of groupDirectories(root)) {
+  for (const directory of groupDirectories('memory', root)) {
     const inherited = INHERITED_LIMIT.exec(textOf(path.join(directory, 'memory.stat')))?.[1] ?? '';
     for (const text of [...files.map((file) => textOf(path.join(directory, file))), inherited]) {
       // Unlimited is `max`, or a huge number in v1.
@@ -44,26 +42,6 @@ export function tightestGroup(files: readonly string[], root = '/'): MemoryGroup
     }
   }
   return tightest;
-}
-
-/** The memory cgroup of this process and its ancestors. */
-function* groupDirectories(root: string): Generator<string> {
-  for (const line of textOf(path.join(root, 'proc/self/cgroup')).split('\n')) {
-    const [, controllers, group] = /^\d+:([^:]*):(.*)$/.exec(line) ?? [];
-    if (controllers === undefined || group === undefined) continue;
-    // cgroup v2 has one hierarchy. In hybrid mode it is a subdirectory without a memory controller.
-    const isV2 = controllers === '';
-    if (!isV2 && !controllers.split(',').includes('memory')) continue;
-    const names = group.split('/').filter((part) => part !== '' && part !== '..');
-    for (let depth = 0; depth <= names.length; depth++) {
-      yield path.join(root, MOUNT, isV2 ? '' : 'memory', ...names.slice(0, depth));
-    }
-  }
-}
-
-/** Empty if the file is missing or unreadable. */
-function textOf(file: string): string {
-  return orElse('', () => fs.readFileSync(file, 'utf8'));
 }
 
 /** The heap's maximum share of the limit. The rest is for code, sockets and kernel buffers. */

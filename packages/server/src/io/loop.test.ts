@@ -35,6 +35,24 @@ describe('Loop', () => {
     assert.equal(wanted, 1000);
   });
 
+  it('sleeps for as long as the machine allows, but not through input', async () => {
+    const { machine, loop } = await makeWorld().listen();
+    const turnAfter = async (sleepMs: number, action = (): void => {}): Promise<number> => {
+      const startMs = performance.now();
+      action();
+      await machine.until(() => Boolean((machine.ready.sleepMs = sleepMs)));
+      return performance.now() - startMs;
+    };
+    await turnAfter(200);
+    const startMs = performance.now();
+    await turnAfter(200);
+    await turnAfter(3_600_000);
+    assert.ok(performance.now() - startMs >= 200, 'woke early');
+    // Neither of these turns would come within the hour.
+    await turnAfter(20, () => loop.onDisk(1, null));
+    await turnAfter(20);
+  });
+
   it('processes the inputs of one turn together', async () => {
     const world = await makeWorld().listen();
     await world.machine.until(() => true);

@@ -6,7 +6,7 @@
  * - At the end of the turn, Loop sends the state machine's output, with one write per connection
  *   regardless of the number of requests. Redis does the same in `beforesleep` (`ae.c`).
  *
- * If there is no input, a timer starts a turn.
+ * If there is no input, a timer starts a turn when the state machine's `sleepMs` has passed.
  *
  * The loop makes no decisions and does not interpret the bytes.
  */
@@ -24,13 +24,12 @@ import {
   type SaslAnswer,
   type SaslStep,
   type StoreConfig,
+  TURN_INTERVAL_MS,
 } from '../peer/api/ready.ts';
 import type { Clock } from './clock.ts';
-import type { Connection } from './net/connection.ts';
+import type { Carrier, Connection } from './net/connection.ts';
 import { Network, type NetworkEvents, type NetworkOptions } from './net/net.ts';
 
-/** Longest time between two turns. */
-const TURN_INTERVAL_MS = 20;
 /** How long shutdown waits for pending output to be delivered. */
 const EXIT_FLUSH_MS = 1000;
 const EXIT_POLL_MS = 5;
@@ -63,11 +62,13 @@ export class Loop implements NetworkEvents {
   readonly #machine: Machine;
   readonly #network: Network;
   /** Connections whose peer closed its sending side in this turn. */
-  readonly #ended: Connection[] = [];
+  readonly #ended: Carrier[] = [];
   #isTurnOpen = false;
   #isExiting = false;
   #nowMs = 0;
-  #timer: NodeJS.Timeout | null = null;
+  #timer: NodeJS.Timeout | undefined;
+  /** When the timer fires; infinite while there is none. */
+  #wakeMs: number = Number.POSITIVE_INFINITY;
 
   constructor(parts: LoopParts) {
     this.#parts = parts;
@@ -83,7 +84,6 @@ export class Loop implements NetworkEvents {
   }
 
   start(): void {
-    this.#timer = setInterval(() => this.#onTimer(), TURN_INTERVAL_MS);
     this.#openTurn();
     this.#machine.start();
   }
@@ -134,7 +134,7 @@ export class Loop implements NetworkEvents {
     this.#machine.ready.touch(connection.output);
   }
 
-  onBytes(connection: Connection, buffer: Uint8Array, start: number, end: number): void {
+  onBytes(connection: Carrier, buffer: Uint8Array, start: number, end: number): void {
     if (this.#isExiting) return;
     this.#openTurn();
     const { id, lane } = connection.output;
@@ -146,15 +146,21 @@ export class Loop implements NetworkEvents {
     this.#openTurn();
   }
 
+  onOverdue(connection: Carrier): void {
+    if (this.#isExiting) return;
+    this.#openTurn();
+    this.#machine.ready.touch(connection.output);
+  }
+
   /**
    * The state machine is notified after this turn, so that a reply to the last bytes is still sent.
    */
-  onEnded(connection: Connection): void {
+  onEnded(connection: Carrier): void {
     this.#ended.push(connection);
     this.#openTurn();
   }
 
-  onClosed(connection: Connection, reason: string): void {
+  onClosed(connection: Carrier, reason: string): void {
     this.#network.forget(connection);
     if (this.#isExiting) return;
     this.#openTurn();
@@ -178,9 +184,23 @@ export class Loop implements NetworkEvents {
     this.#parts.onEvents([{ level, thread: 'main', source, message }]);
   }
 
-  #onTimer(): void {
+  readonly #onTimer = (): void => {
+    this.#wakeMs = Number.POSITIVE_INFINITY;
     this.#openTurn();
     this.#network.sweep(this.#nowMs);
+  };
+
+  /** A busy server keeps its timer, which also sweeps the connections. An idle one moves it. */
+  #planWakeUp(): void {
+    const sleepMs = this.#network.needsSweep ? TURN_INTERVAL_MS : this.#machine.ready.sleepMs;
+    const wakeMs = this.#nowMs + sleepMs;
+    const isKept = sleepMs > TURN_INTERVAL_MS ? wakeMs === this.#wakeMs : wakeMs >= this.#wakeMs;
+    if (isKept || this.#isExiting) return;
+    this.#wakeMs = wakeMs;
+    clearTimeout(this.#timer);
+    // A timer can fire a millisecond early, which would cost an idle server a second turn.
+    const delayMs = wakeMs - this.#parts.clock.nowMs() + (sleepMs > TURN_INTERVAL_MS ? 1 : 0);
+    this.#timer = setTimeout(this.#onTimer, Math.max(delayMs, 1));
   }
 
   #openTurn(): void {
@@ -198,12 +218,17 @@ export class Loop implements NetworkEvents {
     this.#isTurnOpen = false;
     this.#drain();
     this.#parts.afterTurn?.(this.#nowMs);
-    if (this.#ended.length === 0) return;
+    if (this.#ended.length > 0) this.#closeEnded();
+    this.#planWakeUp();
+    this.#network.endTurn();
+  };
+
+  #closeEnded(): void {
     for (const connection of this.#ended.splice(0)) {
       const isOver = !connection.isClosing && !connection.output.isAnswering;
       if (isOver) this.#network.closeAfterPeer(connection, this.#nowMs);
     }
-  };
+  }
 
   /** Submits disk requests immediately, without waiting for the end of the turn. */
   #feedDisk(): void {
@@ -245,7 +270,7 @@ export class Loop implements NetworkEvents {
   /** Stops immediately, like a killed process: the state machine receives no further input. */
   kill(): void {
     this.#isExiting = true;
-    if (this.#timer !== null) clearInterval(this.#timer);
+    clearTimeout(this.#timer);
     this.#network.closeListeners();
     this.#network.cutAll('killed');
   }
@@ -253,11 +278,11 @@ export class Loop implements NetworkEvents {
   #exit(exit: Exit): void {
     if (this.#isExiting) return;
     this.#isExiting = true;
-    if (this.#timer !== null) clearInterval(this.#timer);
+    clearTimeout(this.#timer);
     this.#network.closeListeners();
     const deadlineMs = this.#parts.clock.nowMs() + EXIT_FLUSH_MS;
     const poll = (): void => {
-      if (this.#network.hasUndelivered && this.#parts.clock.nowMs() < deadlineMs) {
+      if (!this.#network.finish() && this.#parts.clock.nowMs() < deadlineMs) {
         setTimeout(poll, EXIT_POLL_MS);
         return;
       }

@@ -20,6 +20,7 @@ import { type PeerSeed, ServerContext } from './context/server-context.ts';
 import type { TlsStats } from './context/server-stats.ts';
 import { foreignAddressHint } from './foreign-address.ts';
 import { GracefulShutdown } from './graceful-shutdown.ts';
+import { IdleSleep } from './idle-sleep.ts';
 import { SoloServer } from './leader/solo-server.ts';
 import { checkLoneStart, standaloneGapText } from './lone-start.ts';
 import { MemorySaver } from './memory-saver.ts';
@@ -50,6 +51,7 @@ export class Peer {
   readonly #farewell: GracefulShutdown;
   readonly #snapshots: SnapshotKeeper;
   readonly #saver: MemorySaver;
+  readonly #sleep: IdleSleep;
   #isStopping = false;
   #restored: { readonly token: number; readonly whenOver: () => void } | null = null;
   #stopToken = 0;
@@ -69,6 +71,7 @@ export class Peer {
     this.#snapshots = new SnapshotKeeper(this.#server);
     this.#clients = new Clients(this.#server, (word, tail) => this.#view.answer(word, tail));
     this.#saver = new MemorySaver(this.#server, () => this.#clients.connections());
+    this.#sleep = new IdleSleep(this.#server);
     const { ensemble } = seed.config;
     this.#member =
       ensemble === null ? null : new EnsembleMember(this.#server, this.#clients, ensemble);
@@ -263,6 +266,7 @@ export class Peer {
     const isInDoubt = this.#member?.learning?.leaseCheck?.isPending === true;
     this.#clients.leases.endTurn(isInDoubt ? null : (this.#clients.order?.confirmedMs ?? null));
     this.#checkDisk();
+    this.#sleep.endTurn(this.#farewell.hasBegun ? null : this.#clients.order, this.#member);
   }
 
   /**

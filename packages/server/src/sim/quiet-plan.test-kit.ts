@@ -17,6 +17,7 @@ export const QUIET_PLAN: Plan = {
   voterCount: 3,
   observerCount: 0,
   hasObserverMasters: false,
+  hasIoThreads: false,
   observerMasterBytesMax: 65_536,
   undeclared: [],
   hierarchy: MAJORITIES,

@@ -38,6 +38,7 @@ export function makeMembers(
       pace: plan.pace,
       driftPpm: prng.below(2 * plan.driftPpmMax + 1) - plan.driftPpmMax,
       wallOffsetMs: prng.below(WALL_OFFSET_MS_MAX),
+      hasIoThread: plan.hasIoThreads,
     };
     const world = { clock: net.clock, net, prng: prng.fork() };
     const server: SimServer<Peer> = new SimServer(

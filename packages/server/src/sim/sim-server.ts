@@ -35,6 +35,7 @@ export interface ServerOptions {
   /** How much faster its monotonic clock runs, parts per million; negative for slower. */
   readonly driftPpm: number;
   readonly wallOffsetMs: number;
+  readonly hasIoThread?: boolean;
 }
 
 /** Receives a server's events. Observers must not modify the state machine. */
@@ -107,7 +108,9 @@ export class SimServer<M extends Machine> {
     const seed = this.#world.prng.uint32();
     const machine = this.#make(reader, seed, watch.nowMs(), watch.wallMs());
     const { disk, configs, host } = this;
-    const world = { ...this.#world, disk, configs, host, watch, pace: () => this.#options.pace };
+    const { hasIoThread = false } = this.#options;
+    const pace = () => this.#options.pace;
+    const world = { ...this.#world, disk, configs, host, watch, pace, hasIoThread };
     this.#life = new ProcessLife(world, this.#lifeObserver(), machine);
     this.#observer.onStarted(this);
     this.#life.start();
@@ -147,6 +150,11 @@ export class SimServer<M extends Machine> {
     const nowMs = this.#nowMs();
     this.#options = { ...this.#options, driftPpm };
     this.#monotonicStartMs += nowMs - this.#nowMs();
+  }
+
+  /** Stalls only the I/O thread, if the process has one. */
+  stallIoThread(us: number): void {
+    this.#life?.thread?.stall(us);
   }
 
   /** Sets what the clocks showed when the simulation began. The host keeps its own offset. */

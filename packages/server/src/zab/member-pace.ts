@@ -41,6 +41,10 @@ export class MemberPace {
   /** The last readings of the monotonic clock and of the wall clock. */
   #readMs = 0;
   #wallMs: number = Number.POSITIVE_INFINITY;
+  /** When this server sends its next round of PINGs; in the past if it sends none. */
+  nextPingMs = 0;
+  /** How much longer than usual the wait for the current turn was meant to be, ms. */
+  sleptMs = 0;
   /** When the announcement ends; -1 during a long turn. */
   #announcedUntilMs = 0;
 
@@ -70,7 +74,7 @@ export class MemberPace {
 
   /** Called at the start of a turn, with the time since the previous one. */
   onTurn(sinceMs: number, nowMs: number): void {
-    this.lagMs = Math.max(0, sinceMs - TURN_MS);
+    this.lagMs = Math.max(0, sinceMs - this.sleptMs - TURN_MS);
     this.lostMs += Math.max(0, this.lagMs - LATE_MS);
     this.starvation.onTurn(sinceMs, this.lagMs > LATE_MS ? this.lagMs : 0, nowMs);
     if (this.#announcedUntilMs < 0) this.#announcedUntilMs = nowMs + ANNOUNCEMENT_MS;

@@ -22,32 +22,55 @@ const sharedReadBuffer = Buffer.allocUnsafeSlow(64 * 1024);
 const sharedReadBytes = new Uint8Array(sharedReadBuffer.buffer);
 
 /** A client's output buffer above this size is kept only while replies need it. */
-const KEPT_OUTPUT_BYTES_MAX = 4096;
+export const KEPT_OUTPUT_BYTES_MAX = 4096;
 /** Larger output is lent to the socket instead of being copied. */
 const LARGE_OUTPUT_BYTES = 64 * 1024;
 const FRESH_OUTPUT_BYTES = 1024;
 /** Each queued write takes hundreds of bytes, so a backlog is queued in batches of this size. */
-const BATCH_BYTES = 4096;
+export const BATCH_BYTES = 4096;
 
 /** How long a closing connection may make no progress before it is destroyed. */
-const LINGER_MS = 5000;
+export const LINGER_MS = 5000;
 /** Likewise once the kernel has all of its output: about as long as after a plain close. */
 const KERNEL_LINGER_MS = 60_000;
 
+/** What carries an `Output` to its peer: a `Connection`, or the proxy of one on an I/O thread. */
+export type Carrier = Pick<
+  Connection,
+  | 'output'
+  | 'isClosing'
+  | 'isDelivering'
+  | 'needsSweep'
+  | 'flush'
+  | 'send'
+  | 'sweep'
+  | 'closeAfterPeer'
+  | 'abandon'
+>;
+
 export interface ConnectionEvents {
-  onBytes(connection: Connection, buffer: Uint8Array, start: number, end: number): void;
+  onBytes(connection: Carrier, buffer: Uint8Array, start: number, end: number): void;
   /** The socket has sent all queued output. */
-  onDrained(connection: Connection): void;
+  onDrained(connection: Carrier): void;
   /** The peer has half-closed; the state machine may still have a reply to write. */
-  onEnded(connection: Connection): void;
+  onEnded(connection: Carrier): void;
   /** Called exactly once, after all other events. */
-  onClosed(connection: Connection, reason: string): void;
+  onClosed(connection: Carrier, reason: string): void;
 }
 
 /** Whether to lend the buffer. A mostly empty one would waste memory in the socket's backlog. */
-function fillsLargeBuffer({ lane, bytes }: Output): boolean {
+export function fillsLargeBuffer({ lane, bytes }: Output): boolean {
   const isLarge = lane === 'client' && bytes.position > LARGE_OUTPUT_BYTES;
   return isLarge && bytes.position * 4 > bytes.buffer.length;
+}
+
+/** Replaces the output buffer. After an incomplete write, the socket still owns the old one. */
+export function renewBuffer(
+  { bytes }: Output,
+  buffer: Uint8Array = new Uint8Array(FRESH_OUTPUT_BYTES),
+): void {
+  bytes.buffer = buffer;
+  bytes.view = new DataView(buffer.buffer);
 }
 
 function lengthOf({ bytes, shared }: Output): number {
@@ -196,7 +219,7 @@ export class Connection {
   #trim(): void {
     if (!this.#needsLargeBuffer) {
       this.#spares = null;
-      if (this.#hasLargeBuffer && this.output.bytes.position === 0) this.#renewBuffer();
+      if (this.#hasLargeBuffer && this.output.bytes.position === 0) renewBuffer(this.output);
     }
     this.#needsLargeBuffer = false;
   }
@@ -285,7 +308,7 @@ export class Connection {
     const unsentBytes = sink.writableLength;
     this.output.unsentBytes = unsentBytes;
     const isLent = !isBehind && unsentBytes > 0;
-    if (isLent) this.#renewBuffer();
+    if (isLent) renewBuffer(this.output);
   }
 
   /**
@@ -304,7 +327,7 @@ export class Connection {
     });
     output.unsentBytes = sink.writableLength;
     isLent = output.unsentBytes > 0;
-    if (isLent) this.#renewBuffer(this.#spares.pop());
+    if (isLent) renewBuffer(output, this.#spares.pop());
   }
 
   /** Sends the output in one vectored write. Only the bytes between shared ranges are copied. */
@@ -323,13 +346,6 @@ export class Connection {
     sink.write(own.subarray(from), this.#onWritten);
     sink.uncork();
     output.unsentBytes = sink.writableLength;
-  }
-
-  /** Replaces the output buffer. After an incomplete write, the socket still owns the old one. */
-  #renewBuffer(buffer: Uint8Array = new Uint8Array(FRESH_OUTPUT_BYTES)): void {
-    const { bytes } = this.output;
-    bytes.buffer = buffer;
-    bytes.view = new DataView(buffer.buffer);
   }
 
   readonly #onWritten = (): void => {

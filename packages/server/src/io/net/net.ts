@@ -5,6 +5,8 @@
  *
  * A new socket may first pass through a setup step, called a `Preface`: a TLS handshake, the
  * detection of TLS on a unified port, or an exchange of credentials.
+ *
+ * With I/O threads, Network passes each client's socket to a thread, which has a Network too.
  */
 
 import net from 'node:net';
@@ -17,7 +19,7 @@ import {
   type LogLevel,
   type Output,
 } from '../../peer/api/ready.ts';
-import { Connection, type ConnectionEvents } from './connection.ts';
+import { type Carrier, Connection, type ConnectionEvents } from './connection.ts';
 import { isHiddenByLoopback, listenAt } from './listening.ts';
 import { NameResolver } from './name-resolver.ts';
 import { socketCalls } from './socket-calls.ts';
@@ -51,9 +53,23 @@ export interface NetworkEvents extends ConnectionEvents {
     proven: readonly Id[] | null,
   ): Output;
   onDialed(connection: Connection, address?: string): void;
+  /** An I/O thread holds output whose `sendByMs` has passed, and needs another flush. */
+  onOverdue(connection: Carrier): void;
   onListening(kind: ListenKind, host: string, port: number): void;
   onListenFailed(kind: ListenKind, host: string, port: number, reason: string): void;
   log(level: LogLevel, source: string, message: string): void;
+}
+
+/** The threads that own the sockets of clients. */
+export interface ClientThreads {
+  /** Call once, before any socket is adopted. `onOpen` receives each client's proxy. */
+  connect(events: NetworkEvents, onOpen: (connection: Carrier) => void): void;
+  /** Takes a plain socket and its unread input. */
+  adopt(socket: net.Socket): void;
+  /** Passes the output of this turn to the threads. */
+  endTurn(): void;
+  /** Asks the threads to deliver what they hold, at shutdown. Returns true once they have. */
+  finish(): boolean;
 }
 
 export interface NetworkOptions {
@@ -65,9 +81,10 @@ export interface NetworkOptions {
   readonly sharedReads: boolean;
   /** On ports without a preface, the protocol starts at the first byte. */
   readonly prefaces: Readonly<Partial<Record<ListenKind, Preface>>>;
-  readonly gate: SocketGate;
+  readonly gate: Pick<SocketGate, 'admits'>;
   /** Measures whether the process is close to its memory limit. */
   readonly isMemoryShort?: () => boolean;
+  readonly threads?: ClientThreads | null;
 }
 
 export class Network {
@@ -75,20 +92,26 @@ export class Network {
   readonly #events: NetworkEvents;
   readonly #resolver = new NameResolver((text) => this.#events.log('warn', 'QuorumPeer', text));
   readonly #servers = new Map<string, net.Server>();
-  readonly #connections = new Map<Output, Connection>();
+  readonly #connections = new Map<Output, Carrier>();
   /** The connections that `sweep` must visit, so that idle ones cost nothing. */
-  readonly #unswept = new Set<Connection>();
+  readonly #unswept = new Set<Carrier>();
   readonly #brake = new TlsInputBrake(() => this.#options.isMemoryShort?.() === true);
 
   constructor(options: NetworkOptions, events: NetworkEvents) {
     this.#options = options;
     this.#events = events;
+    options.threads?.connect(events, (proxy) => this.#connections.set(proxy.output, proxy));
   }
 
-  /** True while written bytes may not have reached their peer. */
-  get hasUndelivered(): boolean {
-    for (const connection of this.#connections.values()) if (connection.isDelivering) return true;
-    return false;
+  get needsSweep(): boolean {
+    return this.#unswept.size > 0;
+  }
+
+  /** Call repeatedly at shutdown. Returns true once all written bytes have reached their peers. */
+  finish(): boolean {
+    this.endTurn();
+    for (const connection of this.#connections.values()) if (connection.isDelivering) return false;
+    return this.#options.threads?.finish() ?? true;
   }
 
   listen(request: Listen): void {
@@ -104,7 +127,7 @@ export class Network {
     const pauseOnConnect = this.#options.prefaces[kind] === undefined;
     const server = net.createServer(
       { pauseOnConnect, noDelay: true, allowHalfOpen: true },
-      (socket) => this.#onRawSocket(kind, socket),
+      (socket) => this.accept(kind, socket),
     );
     this.#servers.set(key, server);
     const backlog = isLinkKind(kind) ? 0 : this.#options.clientBacklog;
@@ -144,19 +167,24 @@ export class Network {
     if (connection?.needsSweep === true) this.#unswept.add(connection);
   }
 
+  /** Call after the last `flush` of a turn. It may start the next turn. */
+  endTurn(): void {
+    this.#options.threads?.endTurn();
+  }
+
   /** Writes the buffered output in the middle of a turn. Its flags are applied only by `flush`. */
   send(output: Output): void {
     this.#connections.get(output)?.send();
   }
 
   /** Closes a connection whose peer has half-closed. */
-  closeAfterPeer(connection: Connection, nowMs: number): void {
+  closeAfterPeer(connection: Carrier, nowMs: number): void {
     connection.closeAfterPeer(nowMs);
     this.#unswept.add(connection);
   }
 
   /** Unregisters a closed connection, so that its output is ignored from now on. */
-  forget(connection: Connection): void {
+  forget(connection: Carrier): void {
     this.#connections.delete(connection.output);
   }
 
@@ -176,6 +204,7 @@ export class Network {
 
   cutAll(reason: string): void {
     for (const connection of this.#connections.values()) connection.abandon(reason);
+    this.endTurn();
   }
 
   #onListening({ kind, host }: Listen, server: net.Server, at: net.AddressInfo): void {
@@ -204,7 +233,8 @@ export class Network {
     this.#events.onListening(kind, host, at.port);
   }
 
-  #onRawSocket(kind: ListenKind, socket: net.Socket): void {
+  /** Takes an incoming connection. Without a preface, its socket must not be reading yet. */
+  accept(kind: ListenKind, socket: net.Socket): void {
     const remoteHost = socket.remoteAddress;
     const remotePort = socket.remotePort;
     if (remoteHost === undefined || remotePort === undefined) {
@@ -212,7 +242,7 @@ export class Network {
       socket.destroy();
       return;
     }
-    const { gate, prefaces, clientKeepAlive, linkKeepAlive, sharedReads } = this.#options;
+    const { gate, prefaces, clientKeepAlive, linkKeepAlive, sharedReads, threads } = this.#options;
     if (!gate.admits(socket, isLinkKind(kind) ? 'member' : 'client')) return;
     if (isLinkKind(kind) ? linkKeepAlive : clientKeepAlive) socket.setKeepAlive(true);
     if (kind === 'election') socket.setKeepAlive(true, ELECTION_IDLE_MS);
@@ -220,6 +250,10 @@ export class Network {
     const isBare = preface === undefined;
     const address = javaHost(remoteHost);
     const onReady: Parameters<Preface>[3] = (stream, proven) => {
+      if (threads && !isLinkKind(kind)) {
+        threads.adopt(stream);
+        return;
+      }
       const output = this.#events.onAccepted(kind, address, remotePort, proven);
       const connection = new Connection(kind, output, this.#events);
       this.#connections.set(output, connection);

@@ -63,6 +63,15 @@ export function withReadOptions(socket: net.Socket, onread: net.OnReadOpts): net
   return new net.Socket({ handle, allowHalfOpen: true, onread } as net.SocketConstructorOpts);
 }
 
+/** A socket that does not read yet, as `pauseOnConnect` gives. The option is not documented. */
+export function pausedSocketOf(fd: number): net.Socket {
+  return new net.Socket({
+    fd,
+    allowHalfOpen: true,
+    pauseOnCreate: true,
+  } as net.SocketConstructorOpts);
+}
+
 /**
  * `tls.Server` drops the option of this name, and has no public way to take a prepared context.
  * Throws if it cannot be set, because clients would then be refused for no visible reason.

@@ -14,6 +14,7 @@ const SO_RCVBUF = 8;
 const SO_LINGER = 13;
 const SO_MEMINFO = 55;
 const SO_BUF_LOCK = 72;
+const F_DUPFD_CLOEXEC = 1030;
 const SIOCINQ = 0x541b;
 const SIOCOUTQ = 0x5411;
 /** Indexes into the result of SO_MEMINFO. */
@@ -30,6 +31,7 @@ type Call = (...values: (number | Int32Array)[]) => number;
 
 export class SocketCalls {
   readonly #ioctl: Call;
+  readonly #fcntl: Call;
   readonly #getOption: Call;
   readonly #setOption: Call;
   readonly #count = new Int32Array(1);
@@ -38,8 +40,14 @@ export class SocketCalls {
   constructor() {
     const libc = createRequire(import.meta.url)('koffi').load(null);
     this.#ioctl = libc.func('int ioctl(int, unsigned long, void *)');
+    this.#fcntl = libc.func('int fcntl(int, int, int)');
     this.#getOption = libc.func('int getsockopt(int, int, int, void *, void *)');
     this.#setOption = libc.func('int setsockopt(int, int, int, void *, unsigned int)');
+  }
+
+  /** Returns a second descriptor of the socket, or -1. */
+  duplicate(fd: number): number {
+    return this.#fcntl(fd, F_DUPFD_CLOEXEC, 0);
   }
 
   /** The payload that has arrived and has not been read. */

@@ -32,11 +32,11 @@ export class SocketGate {
     this.#log = log;
   }
 
-  /** Returns whether the connection is admitted. If not, closes the socket. */
-  admits(socket: net.Socket, whose: 'client' | 'member'): boolean {
+  /** Returns whether the connection is admitted under this descriptor. If not, closes it. */
+  admits(socket: net.Socket, whose: 'client' | 'member', fd = descriptorOf(socket)): boolean {
     const kept = FOR_FILES + (whose === 'client' ? FOR_MEMBERS : 0);
     const from = this.#countMax - Math.min(kept, Math.floor(this.#countMax * KEPT_PART_MAX));
-    if (this.#countMax < 0 || descriptorOf(socket) < from) return true;
+    if (this.#countMax < 0 || fd < from) return true;
     socket.destroy();
     this.#refusedCount++;
     this.#tell(from);

@@ -14,11 +14,18 @@ import process from 'node:process';
 export const ACTIVE_MAX = 128;
 /** Slightly more than the default of `maxClientCnxns`. */
 export const ACTIVE_PER_HOST_MAX = 64;
-/** A slice lasts as long as the other work since the previous slice, within these bounds. */
-const SLICE_MS_MIN = 4;
 const SLICE_MS_MAX = 50;
+
+export interface HandshakePace {
+  /** A slice lasts as long as the other work since the previous slice, but at least this long. */
+  readonly sliceMsMin: number;
+  readonly pauseMs: number;
+}
+
 /** Node accepts one connection per loop iteration, so the loop must spin between slices. */
-const PAUSE_MS = 1;
+const BESIDE_LISTENER: HandshakePace = { sliceMsMin: 4, pauseMs: 1 };
+/** A loop that accepts no connections can serve its clients after every step. */
+export const WITHOUT_LISTENER: HandshakePace = { sliceMsMin: 0.1, pauseMs: 0 };
 
 type Step = () => void;
 
@@ -35,6 +42,11 @@ export class HandshakeQueue<Key> {
   readonly #finishing = new Map<Key, Step>();
   #activeCount = 0;
   #isScheduled = false;
+  readonly #pace: HandshakePace;
+
+  constructor(pace = BESIDE_LISTENER) {
+    this.#pace = pace;
+  }
 
   /** Queues the first step. The handshake is active from that step until `remove`. */
   start(address: string, key: Key, step: Step): void {
@@ -79,13 +91,15 @@ export class HandshakeQueue<Key> {
   #schedule(): void {
     if (this.#isScheduled || this.#hosts.size === 0) return;
     this.#isScheduled = true;
+    const { sliceMsMin, pauseMs } = this.#pace;
     const sinceMs = performance.now();
     const runSlice = (): void => {
       const nowMs = performance.now();
-      this.#run(nowMs + Math.min(Math.max(nowMs - sinceMs, SLICE_MS_MIN), SLICE_MS_MAX));
+      this.#run(nowMs + Math.min(Math.max(nowMs - sinceMs, sliceMsMin), SLICE_MS_MAX));
     };
     // A timer alone can expire before the loop has polled for input.
-    setTimeout(() => setImmediate(runSlice), PAUSE_MS);
+    if (pauseMs > 0) setTimeout(() => setImmediate(runSlice), pauseMs);
+    else setImmediate(runSlice);
   }
 
   #run(untilMs: number): void {

@@ -20,7 +20,8 @@ import { NameResolver } from '../net/name-resolver.ts';
 import type { NetworkOptions, Preface } from '../net/net.ts';
 import { acceptedObjection, dialedObjection } from './certificate-hosts.ts';
 import { guardAgainstCycles, peerCertificate } from './presented-chain.ts';
-import { type Log, type OnReady, TlsFront, tlsPrefaces } from './tls-front.ts';
+import type { HandshakeThreads, Log, OnReady } from './tls-acceptor.ts';
+import { TlsFront, tlsPrefaces } from './tls-front.ts';
 import { SECURE_OPTIONS } from './tls-server.ts';
 
 /** Maximum concurrent handshakes, far more than an ensemble needs. */
@@ -35,8 +36,9 @@ export function serverPrefaces(
   { tls, quorumTls }: Pick<EdgeSettings, 'tls' | 'quorumTls'>,
   log: LogSink,
   stats?: TlsStats,
+  threads: HandshakeThreads | null = null,
 ): NetworkOptions['prefaces'] {
-  const prefaces = tlsPrefaces(tls, log, stats);
+  const prefaces = tlsPrefaces(tls, log, stats, threads);
   if (quorumTls === null) return prefaces;
   const { preface } = new QuorumTls(
     quorumTls,

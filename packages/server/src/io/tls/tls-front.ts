@@ -1,112 +1,75 @@
 /**
- * TlsFront: performs the TLS handshake and validates the peer's certificate, before any ZooKeeper
- * message is read. It then passes the connection and the certificate's identity to the server. On a
- * port that accepts both TLS and plaintext, it tells them apart by the first byte.
+ * TlsFront keeps the keys and certificates of a TLS port current: it loads and reloads them, and
+ * warns before they expire. `TlsAcceptor` performs the handshakes with them.
  */
 
-import type { X509Certificate } from 'node:crypto';
-import type net from 'node:net';
-import type { SecureContextOptions, TLSSocket } from 'node:tls';
-import { foreignProtocolIn, formatHostPort, javaHost } from '@zabra/protocol';
-import { orElse } from '../../config/attempt.ts';
+import type { SecureContextOptions } from 'node:tls';
 import type { TlsIdentity, TlsSettings } from '../../config/tls-settings.ts';
-import type { LogLevel } from '../../peer/api/ready.ts';
-import type { HandshakeCounts, TlsStats } from '../../peer/context/server-stats.ts';
-import { Strangers } from '../../peer/context/strangers.ts';
+import type { TlsStats } from '../../peer/context/server-stats.ts';
 import type { LogSink } from '../logging/log-lines.ts';
 import type { NetworkOptions, Preface } from '../net/net.ts';
 import { ExpiryWatch, firstExpiry } from './certificate-expiry.ts';
-import { isNamed } from './certificate-hosts.ts';
-import { certificateSubject, identitiesOf } from './certificate-subject.ts';
 import { currentAnchors, nextChangeMs } from './current-anchors.ts';
-import { HandshakeQueue } from './handshake-queue.ts';
-import { PeerTrust } from './peer-trust.ts';
+import type { PeerTrust } from './peer-trust.ts';
 import { PemFiles } from './pem-files.ts';
-import { peerCertificate } from './presented-chain.ts';
-import { TlsServer } from './tls-server.ts';
-import { certificateFields, permitsUsage } from './x509-fields.ts';
+import {
+  type AcceptorSettings,
+  HANDSHAKE_MS_MAX,
+  type HandshakeThreads,
+  type Log,
+  TlsAcceptor,
+} from './tls-acceptor.ts';
 
-/** Time from accept to the end of the handshake; the same as the time allowed to open a session. */
-const HANDSHAKE_MS_MAX = 10_000;
-/** A connection that has sent nothing for this long may be closed in favour of a new one. */
-const SILENT_MS_MIN = 2000;
-/** First byte of a TLS record that opens a handshake; a plain client begins with 0, or a letter. */
-const TLS_FIRST_BYTE = 0x16;
 const TIMER_MS_MAX = 2 ** 31 - 1;
-const DIGITAL_SIGNATURE = 0x80;
 
 /** The prefaces for TLS ports. Throws a ConfigError if keys or certificates are unusable. */
 export function tlsPrefaces(
   tls: TlsSettings | null,
   log: LogSink,
   stats?: TlsStats,
+  threads: HandshakeThreads | null = null,
 ): NetworkOptions['prefaces'] {
   if (tls === null) return {};
   const settings = { ...tls, silenceMs: HANDSHAKE_MS_MAX, closesOldest: false };
   const say: Log = (level, message) =>
     log([{ level, thread: 'main', source: 'X509Util', message }]);
-  const { secure, unified } = new TlsFront(settings, say, stats);
+  const { secure, unified } = new TlsFront(settings, say, stats, threads);
   return { secureClient: secure, ...(tls.isClientPortUnified ? { client: unified } : {}) };
 }
 
-export type OnReady = Parameters<Preface>[3];
-export type Log = (level: LogLevel, message: string) => void;
-
-export interface TlsFrontSettings extends TlsIdentity {
-  /** A client's certificate must name the client's address. */
-  readonly checksClientAddress: boolean;
+export interface TlsFrontSettings extends TlsIdentity, AcceptorSettings {
   readonly reloadsFiles: boolean;
-  /** Maximum concurrent handshakes. */
-  readonly handshakesMax: number;
-  /** At the limit, close the oldest handshake. If false, only a silent or queued one is closed. */
-  readonly closesOldest: boolean;
-  /** How long a connection may be silent or queued before its handshake starts. */
-  readonly silenceMs: number;
-}
-
-interface Newcomer {
-  readonly socket: net.Socket;
-  readonly address: string;
-  readonly sinceMs: number;
-  readonly onReady: OnReady;
 }
 
 export class TlsFront {
-  readonly #settings: TlsFrontSettings;
+  /** For a TLS-only port. */
+  readonly secure: Preface;
+  /** For a port that accepts TLS and plaintext. */
+  readonly unified: Preface;
+  readonly trust: PeerTrust;
   readonly #files: PemFiles;
-  readonly #server: TlsServer;
+  readonly #acceptor: TlsAcceptor;
   readonly #log: Log;
-  readonly #strangers: Strangers;
-  readonly #counts: HandshakeCounts;
   readonly #expiries: TlsStats['expiries'] | undefined;
   readonly #expiryWatch: ExpiryWatch;
-  readonly trust: PeerTrust;
   #context: SecureContextOptions;
   #anchorTimer: NodeJS.Timeout | undefined;
-  /** Unfinished handshakes, keyed by both endpoints, oldest first. */
-  readonly #newcomers = new Map<string, Newcomer>();
-  readonly #queue = new HandshakeQueue<string>();
 
   /** Throws ConfigError when the files cannot be used. */
-  constructor(settings: TlsFrontSettings, log: Log, stats: Partial<TlsStats> = {}) {
-    this.#counts = stats.handshakes ?? { outstanding: 0, failed: 0, refused: 0 };
+  constructor(
+    settings: TlsFrontSettings,
+    log: Log,
+    stats: Partial<TlsStats> = {},
+    threads: HandshakeThreads | null = null,
+  ) {
+    const counts = stats.handshakes ?? { outstanding: 0, failed: 0, refused: 0 };
     this.#expiries = stats.expiries;
-    this.#settings = settings;
     this.#log = log;
-    this.trust = new PeerTrust(settings.revocation, (message) => log('warn', message));
-    this.#strangers = new Strangers({
-      nowMs: () => performance.now(),
-      log: (level, _source, message) => log(level, message),
-    });
     this.#files = new PemFiles(settings);
     const context = this.#files.read();
     this.#context = withCurrentAnchors(context);
-    this.#server = new TlsServer(this.#context, {
-      handshakeTimeout: HANDSHAKE_MS_MAX,
-      requestCert: settings.clientAuth !== 'none',
-    });
-    this.#server.on('secureConnection', (socket) => this.#onSecure(socket));
-    this.#server.on('tlsClientError', (error, socket) => this.#onFailed(error, socket));
+    this.#acceptor = new TlsAcceptor(settings, this.#context, { log, counts, threads });
+    ({ secure: this.secure, unified: this.unified, trust: this.trust } = this.#acceptor);
     log('info', `Serving TLS with the ${this.#files.describe(context)}`);
     const staleness = this.#files.staleness(context);
     if (staleness !== null)
@@ -125,21 +88,6 @@ export class TlsFront {
     return this.#context;
   }
 
-  /** For a TLS-only port. */
-  readonly secure: Preface = (kind, _direction, socket, onReady) => {
-    this.#greet(socket, onReady, (head) => {
-      const spoken = foreignProtocolIn(head, 0, head.length) ?? 'plain';
-      this.#strangers.onHeard(kind, javaHost(socket.remoteAddress ?? ''), spoken);
-      this.#take(socket);
-      socket.destroy();
-    });
-  };
-
-  /** For a port that accepts TLS and plaintext. */
-  readonly unified: Preface = (_kind, _direction, socket, onReady) => {
-    this.#greet(socket, onReady, () => this.#take(socket)?.(socket, null));
-  };
-
   close(): void {
     this.#files.close();
     this.#expiryWatch.close();
@@ -149,13 +97,12 @@ export class TlsFront {
   /** Applies the context to new connections. Reruns when an anchor expires or becomes valid. */
   #use(loaded: SecureContextOptions): void {
     this.#context = withCurrentAnchors(loaded);
-    this.#server.setSecureContext(this.#context);
+    this.#acceptor.use(this.#context);
     this.#followAnchors(loaded);
   }
 
   #followAnchors(loaded: SecureContextOptions): void {
     const [all, current] = [String(loaded.ca ?? ''), String(this.#context.ca ?? '')];
-    this.trust.setAnchors(current);
     clearTimeout(this.#anchorTimer);
     const nextMs = Math.min(nextChangeMs(all), TIMER_MS_MAX);
     // An anchor may have expired or become valid while the context was being built.
@@ -168,167 +115,6 @@ export class TlsFront {
     const expiry = firstExpiry(context);
     this.#expiries?.set(this, expiry.atMs);
     this.#expiryWatch.watch(expiry);
-  }
-
-  /** Passes a connection that does not start with TLS to `onPlain`. */
-  #greet(socket: net.Socket, onReady: OnReady, onPlain: (head: Uint8Array) => void): void {
-    if (!this.#admit(socket, onReady)) return;
-    const { silenceMs } = this.#settings;
-    const timer = setTimeout(() => {
-      if (socket.bytesRead === 0) socket.destroy();
-      else this.#shed(socket, `it has waited ${silenceMs} ms for other handshakes`);
-    }, silenceMs);
-    const onClose = (): void => clearTimeout(timer);
-    socket.once('close', onClose);
-    // The peer may half-close before it has sent anything, or give up while it is queued.
-    const onEnd = (): void => void socket.destroy();
-    socket.once('end', onEnd);
-    socket.once('data', (chunk: Buffer) => {
-      socket.pause();
-      const isTls = chunk[0] === TLS_FIRST_BYTE;
-      const proceed = (): void => {
-        if (socket.destroyed) return;
-        clearTimeout(timer);
-        socket.off('close', onClose);
-        socket.off('end', onEnd);
-        socket.unshift(chunk);
-        if (isTls) this.#begin(socket);
-        else onPlain(chunk);
-      };
-      if (isTls) this.#queue.start(socket.remoteAddress ?? '', endsOf(socket), proceed);
-      else proceed();
-    });
-  }
-
-  /** At the limit, closes either this connection or an earlier one. Returns false for this one. */
-  #makeRoom(socket: net.Socket): boolean {
-    const { handshakesMax, closesOldest } = this.#settings;
-    const [oldest] = this.#newcomers;
-    if (oldest === undefined || this.#newcomers.size < handshakesMax) return true;
-    const surplus = this.#newcomers.get(this.#queue.surplusFor(socket.remoteAddress ?? '') ?? '');
-    if (surplus === undefined && (closesOldest || isSilent(oldest[1]))) {
-      this.#forget(oldest[0]);
-      oldest[1].socket.destroy();
-      return true;
-    }
-    const setting = closesOldest ? '' : ' (netty.server.outstandingHandshake.limit)';
-    const reason = `${handshakesMax} handshakes are already in progress${setting}`;
-    this.#shed(surplus?.socket ?? socket, reason);
-    return surplus !== undefined;
-  }
-
-  #shed(socket: net.Socket, reason: string): void {
-    this.#counts.refused++;
-    this.#take(socket);
-    this.#refuse(socket, reason);
-  }
-
-  #admit(socket: net.Socket, onReady: OnReady): boolean {
-    if (!this.#makeRoom(socket)) return false;
-    const [ends, address] = [endsOf(socket), socket.remoteAddress ?? ''];
-    this.#newcomers.set(ends, { socket, address, sinceMs: performance.now(), onReady });
-    this.#counts.outstanding++;
-    socket.once('close', () => {
-      // Probes that only test the port are routine, so log them at debug level.
-      if (this.#forget(ends))
-        this.#log('debug', `Connection closed before the TLS handshake: ${ends}`);
-    });
-    return true;
-  }
-
-  #begin(socket: net.Socket): void {
-    // A half-close during the handshake closes the socket; afterwards the peer may still read.
-    socket.allowHalfOpen = false;
-    this.#server.emit('connection', socket);
-  }
-
-  #onSecure(socket: TLSSocket): void {
-    const ends = endsOf(socket);
-    // Without a valid certificate there is little to check, and a refusal must be logged.
-    if (!socket.authorized || !this.#newcomers.has(ends)) {
-      this.#check(socket);
-      return;
-    }
-    const onError = (): void => void socket.destroy();
-    socket.on('error', onError);
-    this.#queue.finish(ends, () => this.#check(socket.off('error', onError)));
-  }
-
-  #check(socket: TLSSocket): void {
-    const onReady = this.#take(socket);
-    if (onReady === undefined || socket.destroyed) {
-      socket.destroy();
-      return;
-    }
-    const certificate = peerCertificate(socket);
-    const objection = this.#objection(socket, certificate);
-    if (objection !== null) {
-      this.#fail(socket, objection);
-      return;
-    }
-    const admit = (): void => {
-      socket.allowHalfOpen = true;
-      onReady(socket, certificate === undefined ? [] : identitiesOf(certificate));
-    };
-    if (certificate === undefined) admit();
-    else {
-      this.trust.check(socket, (reason) => {
-        if (reason === null) admit();
-        else this.#fail(socket, reason);
-      });
-    }
-  }
-
-  /** Why the client must be refused, or null. */
-  #objection(socket: TLSSocket, certificate: X509Certificate | undefined): string | null {
-    const { clientAuth, checksClientAddress } = this.#settings;
-    if (certificate === undefined) {
-      return clientAuth === 'need' ? 'it sent no certificate' : null;
-    }
-    if (!socket.authorized) return `its certificate is invalid: ${socket.authorizationError}`;
-    const subject = certificateSubject(certificate.raw);
-    const isNameless = subject === '' && certificate.subjectAltName === undefined;
-    if (subject === null || isNameless) return 'its certificate has no subject';
-    if (!maySign(certificate)) return 'the key usage of its certificate lacks digitalSignature';
-    const address = javaHost(socket.remoteAddress ?? '');
-    if (checksClientAddress && !isNamed(certificate, address)) {
-      return `its certificate does not name the address ${address}`;
-    }
-    return null;
-  }
-
-  #onFailed(error: Error, socket: TLSSocket): void {
-    if (this.#take(socket) === undefined) return;
-    // OpenSSL's `reason` omits the source location that its message includes.
-    this.#fail(socket, (error as { reason?: string }).reason ?? error.message);
-  }
-
-  #fail(socket: TLSSocket, reason: string): void {
-    this.#counts.failed++;
-    this.#refuse(socket, reason);
-  }
-
-  #take(socket: net.Socket): OnReady | undefined {
-    const ends = endsOf(socket);
-    const newcomer = this.#newcomers.get(ends);
-    this.#forget(ends);
-    return newcomer?.onReady;
-  }
-
-  #forget(ends: string): boolean {
-    const newcomer = this.#newcomers.get(ends);
-    if (newcomer === undefined) return false;
-    this.#newcomers.delete(ends);
-    this.#queue.remove(newcomer.address, ends);
-    this.#counts.outstanding--;
-    return true;
-  }
-
-  #refuse(socket: net.Socket, reason: string): void {
-    const host = javaHost(socket.remoteAddress ?? 'gone');
-    const where = formatHostPort({ host, port: socket.remotePort ?? 0 });
-    this.#log('warn', `Refused TLS with /${where}: ${reason}`);
-    socket.destroy();
   }
 
   #watch(loaded: SecureContextOptions): void {
@@ -347,19 +133,4 @@ export class TlsFront {
 function withCurrentAnchors(loaded: SecureContextOptions): SecureContextOptions {
   const all = String(loaded.ca ?? '');
   return all === '' ? loaded : { ...loaded, ca: currentAnchors(all) };
-}
-
-/** Whether the key usage allows signing. OpenSSL would also accept a key-agreement-only key. */
-function maySign({ raw }: X509Certificate): boolean {
-  return orElse(false, () => permitsUsage(certificateFields(raw).extensions, DIGITAL_SIGNATURE));
-}
-
-function isSilent({ socket, sinceMs }: Newcomer): boolean {
-  return socket.bytesRead === 0 && performance.now() - sinceMs >= SILENT_MS_MIN;
-}
-
-/** Identifies an open connection; the same for the TLS socket and its underlying socket. */
-function endsOf(socket: net.Socket): string {
-  const { remoteAddress, remotePort, localAddress, localPort } = socket;
-  return `${remoteAddress} ${remotePort} ${localAddress} ${localPort}`;
 }

@@ -12,8 +12,11 @@ import { after, afterEach } from 'node:test';
 import tls from 'node:tls';
 import type { StorePassword } from '../../config/tls-settings.ts';
 import type { ListenKind, Output } from '../../peer/api/ready.ts';
+import type { HandshakeCounts } from '../../peer/context/server-stats.ts';
 import { BARE, endWorlds, makeWorld, type World } from '../fake-machine.test-kit.ts';
+import type { ClientThreads } from '../net/net.ts';
 import { Authority, CN, writePem } from './certificates.test-kit.ts';
+import type { HandshakeThreads } from './tls-acceptor.ts';
 import { TlsFront, type TlsFrontSettings } from './tls-front.ts';
 
 export const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'zabra-tls-'));
@@ -55,12 +58,13 @@ let fronts: TlsFront[] = [];
 export interface Seat {
   readonly world: World;
   readonly log: string[];
-  readonly handshakes: { readonly failed: number };
+  readonly handshakes: Readonly<HandshakeCounts>;
 }
 
 export async function open(
   changes: Partial<TlsFrontSettings> = {},
   kind: ListenKind = 'secureClient',
+  threads: (ClientThreads & HandshakeThreads) | null = null,
 ): Promise<Seat> {
   const log: string[] = [];
   const handshakes = { outstanding: 0, failed: 0, refused: 0 };
@@ -68,10 +72,11 @@ export async function open(
     { ...SETTINGS, ...changes },
     (level, message) => log.push(`${level} ${message}`),
     { handshakes },
+    threads,
   );
   fronts.push(front);
   const prefaces = { secureClient: front.secure, client: front.unified };
-  const world = await makeWorld({ ...BARE, prefaces }).listen(kind);
+  const world = await makeWorld({ ...BARE, prefaces, threads }).listen(kind);
   world.machine.onInput = (heard, output) => {
     if (heard.what === 'client bytes') world.machine.write(output as Output, `<${heard.text}>`);
   };

@@ -63,6 +63,8 @@ export const SOCKET_BYTES = 4 * KIB;
 export const TLS_BYTES = 80 * KIB;
 /** What Node adds to a TLS connection for large input, and keeps until it closes. */
 export const TLS_GROWTH_BYTES = 130 * KIB;
+/** An I/O thread under load: its runtime, heap and rings, without its connections. */
+export const IO_THREAD_BYTES = 20 * MIB;
 /** A record on the heap: a session, a queued request or event, or a znode with a pending change. */
 export const OBJECT_BYTES = 400;
 /** A znode without its path and data. It also bounds a watch. */
@@ -182,6 +184,8 @@ export const SAMPLE_MS = 25;
 export const CALM_PART = 1 / 2;
 /** Between samples of a process that is far from its limit. */
 export const CALM_SAMPLE_MS = 250;
+/** Likewise if the server is idle. After a sleep, a sample costs a fifth of the whole turn. */
+export const IDLE_SAMPLE_MS = 2000;
 /** A sample is also due once the server has moved this much data. */
 export const SAMPLE_THROUGHPUT_PART = 1 / 64;
 /** Between readings of the limit, which an operator can change in a running container. */

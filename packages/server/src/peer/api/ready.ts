@@ -11,12 +11,16 @@
  * 4. It opens outgoing connections (`dials`), opens or closes ports (`listens`), and resolves host
  *    names (`lookups`).
  * 5. It sends each connection's output in one write (`outputs`), and prints log lines (`events`).
- * 6. It runs another turn soon if `wantsTurn` is set, and exits if `exit` is set.
+ * 6. It runs another turn soon if `wantsTurn` is set, or else after `sleepMs` at the latest. It
+ *    exits if `exit` is set.
  */
 
 import type { JuteWriter } from '@zabra/protocol';
 import type { DiskRequest } from '../../log/disk.ts';
 import type { ProposedConfig } from '../../zab/ensemble-config.ts';
+
+/** The longest time between two turns, unless `Ready.sleepMs` allows more. */
+export const TURN_INTERVAL_MS = 20;
 
 /** Which of a server's ports a connection or listener belongs to. */
 export type LinkKind = 'election' | 'quorum' | 'observerMaster';
@@ -42,6 +46,11 @@ export interface Output {
   shared?: SharedBytes[] | null;
   /** While true, the driver sends nothing and ignores `closeAfterFlush`. */
   readonly isWithheld?: boolean;
+  /**
+   * The lease of what was flushed last ends at this time. A driver that cannot pass those bytes to
+   * the socket before then holds them, and touches the output to get a later time.
+   */
+  readonly sendByMs?: number;
   /** Close the connection once everything written so far has been sent. */
   closeAfterFlush: boolean;
   /** A final response is being written, so the connection stays open if the peer half-closes it. */
@@ -155,6 +164,8 @@ export class Ready {
   readonly outputs: Output[] = [];
   readonly events: LogEvent[] = [];
   wantsTurn = false;
+  /** Without input, the next turn is due this long after the start of this one. */
+  sleepMs = TURN_INTERVAL_MS;
   exit: Exit | null = null;
   /** Set by a driver that writes `Output.shared`. */
   takesShared = false;
@@ -168,7 +179,9 @@ export class Ready {
   /** Set by the same drivers: the wall clock at this moment, in ms. */
   exactWallMs: () => number | null = () => null;
   /** Only for metrics. A driver that has a process of its own sets it. */
-  processTimes: () => ProcessTimes = () => ({ cpuMs: 0, busyMs: 0 });
+  processTimes: () => ProcessTimes = () => ({ cpuMs: 0, busyMs: 0, ioBusyMs: 0 });
+  /** Likewise: the cores that the process could use at its start, and its I/O threads. */
+  processSize = { coreCount: 0, ioThreadCount: 0 };
 
   /** Marks an output as having something for the driver to do this turn. */
   touch(output: Output): void {
@@ -202,4 +215,6 @@ export interface ProcessTimes {
   readonly cpuMs: number;
   /** The time in which the event loop was not waiting for input. */
   readonly busyMs: number;
+  /** Likewise for the I/O threads, on average. */
+  readonly ioBusyMs: number;
 }

@@ -124,6 +124,8 @@ export class ClientConnection implements Output, Watcher, FrameSink, Holder {
   awaitsLeader = false;
   /** Its session may have expired, until the server's lease is renewed. */
   awaitsLease = false;
+  sendByMs: number = Number.POSITIVE_INFINITY;
+  sendByWallMs: number = Number.POSITIVE_INFINITY;
   /** The log records that its session has moved, so the leader refuses its further writes. */
   isSuperseded = false;
   closeAfterFlush = false;

@@ -22,7 +22,7 @@ import type { ClientConnection, ClientSession } from './client-connection.ts';
 import type { ClientConnections } from './client-connections.ts';
 import type { LocalSessions } from './local-sessions.ts';
 
-type Server = Pick<ServerContext, 'exactNowMs' | 'log' | 'nowMs' | 'pace' | 'ready' | 'state'>;
+type Server = Pick<ServerContext, 'exactNowMs' | 'log' | 'nowMs' | 'pace' | 'ready' | 'state' | 'wallMs'>;
 
 /** Takes the time that a session has left into the next report to the leader. */
 export interface SessionReporter {
@@ -126,11 +126,19 @@ export class SessionLeases {
     this.#withheld.delete(connection);
   }
 
-  #mayAnswer({ session }: ClientConnection, nowMs: number): boolean {
-    if (session === null) return true;
+  /** Also tells the driver for how long the answer holds. */
+  #mayAnswer(connection: ClientConnection, nowMs: number): boolean {
+    const sendByMs = this.#answersUntil(connection, nowMs);
+    connection.sendByMs = sendByMs;
+    connection.sendByWallMs = sendByMs - this.#server.nowMs() + this.#server.wallMs();
+    return nowMs < sendByMs;
+  }
+
+  #answersUntil({ session }: ClientConnection, nowMs: number): number {
+    if (session === null) return Number.POSITIVE_INFINITY;
     const isAgeKnown = this.#confirmedMs > this.#server.pace.jumpedMs;
-    if (!isAgeKnown) return this.#locals.has(session.hi, session.lo);
-    return nowMs - this.#startOf(session, nowMs) < session.leaseMs * ANSWER_PART;
+    if (!isAgeKnown && !this.#locals.has(session.hi, session.lo)) return Number.NEGATIVE_INFINITY;
+    return this.#startOf(session, nowMs) + session.leaseMs * ANSWER_PART;
   }
 
   #startOf({ hi, lo, confirmedMs, hasMoved, isDoubtful }: ClientSession, nowMs: number): number {

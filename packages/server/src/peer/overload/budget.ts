@@ -31,6 +31,8 @@ export interface MemoryLimit {
   readonly limitBytes: number;
   /** Where the limit comes from, for messages. */
   readonly source: string;
+  /** The heaps and rings of the I/O threads, which are charged to the capacity. */
+  readonly threadBytes?: number;
   /** Lowers the capacity, if the process is larger than the accounts explain. */
   readonly ceilingBytes?: number;
   /** The limit of the JavaScript heap, if there is one. */
@@ -73,10 +75,16 @@ export function capacityOf(limitBytes: number): number {
   return Math.floor(Math.max(limitBytes - keptBytes, limitBytes * CAPACITY_PART_MIN));
 }
 
+/** The capacity less the I/O threads. The floor is for a limit that is lowered after the start. */
+export function dataCapacityOf({ limitBytes, threadBytes = 0 }: MemoryLimit): number {
+  const capacityBytes = capacityOf(limitBytes);
+  return Math.max(capacityBytes - threadBytes, Math.floor(capacityBytes * CAPACITY_PART_MIN));
+}
+
 export function capsOf(limit: MemoryLimit, demands: Demands): Caps {
   const { limitBytes, ceilingBytes = limitBytes } = limit;
   const keptBytes = limitBytes - capacityOf(limitBytes);
-  const capacityBytes = Math.min(capacityOf(limitBytes), ceilingBytes);
+  const capacityBytes = Math.min(dataCapacityOf(limit), ceilingBytes);
   const reserveBytes = keptBytes * RESERVE_PART;
   const clientFloorBytes = keptBytes * CLIENTS_PART;
   const operationFloorBytes = keptBytes * OPERATION_PART;

@@ -1,6 +1,6 @@
 /** Defines the metrics of the memory accounts and of the pressure on memory and disk (ADR 49). */
 
-import { capacityOf } from '../overload/budget.ts';
+import { dataCapacityOf } from '../overload/budget.ts';
 import { shown } from '../overload/pressure.ts';
 import { gauge, type MetricSpec, type MetricView, viewCounter } from './metric-spec.ts';
 
@@ -32,7 +32,7 @@ export const OVERLOAD_METRICS: readonly MetricSpec[] = [
     ofLimit(view, view.overload.ledger.limit.limitBytes),
   ),
   gauge('zabra_memory_capacity_bytes', 'Memory available for data and watches, in bytes', (view) =>
-    ofLimit(view, capacityOf(view.overload.ledger.limit.limitBytes)),
+    ofLimit(view, dataCapacityOf(view.overload.ledger.limit)),
   ),
   gauge(
     'zabra_memory_used_bytes',

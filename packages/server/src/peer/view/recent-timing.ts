@@ -19,7 +19,7 @@ const SLICES_MIN = 3;
 
 /** Sums that only grow. */
 type Totals = Record<
-  | `${'elapsed' | 'cpu' | 'busy' | 'pauseWait' | 'disk'}Ms`
+  | `${'elapsed' | 'cpu' | 'busy' | 'ioBusy' | 'pauseWait' | 'disk'}Ms`
   | `${'throttled' | 'queue' | 'sync' | 'quorum' | 'apply'}Ms`
   | `${'request' | 'commit' | 'sync'}Count`,
   number
@@ -72,7 +72,8 @@ export class RecentTiming {
     this.#stages.onTurn(elapsedMs, at);
     // Replies leave at the end of the turn, so each transaction waits for all of it.
     if (appliedCount > 0) this.#applyMs += appliedCount * ready.turnMs();
-    if (pace.lagMs > 0) this.#pauseWaitMs += (elapsedMs * elapsedMs) / 2;
+    const pausedMs = elapsedMs - pace.sleptMs;
+    if (pace.lagMs > 0) this.#pauseWaitMs += (pausedMs * pausedMs) / 2;
     this.#start ??= this.#totals();
     if (clock.nowMs - this.#start.elapsedMs >= SLICE_MS) this.#endSlice(this.#start);
   }
@@ -124,9 +125,11 @@ export class RecentTiming {
   }
 
   get loadRatio(): NumberSet {
+    const hasThreads = this.#server.ready.processSize.ioThreadCount > 0;
     return this.#medians(({ grown }) => [
       ['busy', grown.busyMs / grown.elapsedMs],
       ['cpu', grown.cpuMs / grown.elapsedMs],
+      ['io', hasThreads ? grown.ioBusyMs / grown.elapsedMs : null],
     ]);
   }
 

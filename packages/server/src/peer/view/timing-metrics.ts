@@ -20,7 +20,17 @@ export const TIMING_METRICS: readonly MetricSpec[] = [
   ),
   gauge(
     'zabra_load_ratio',
-    'Typical share of the last 10 s in which the event loop was busy, and CPU cores used',
+    'Typical share of the last 10 s in which the event loops were busy, and CPU cores used',
     (v) => v.timing.loadRatio,
+  ),
+  gauge(
+    'zabra_cores',
+    'CPU cores that the server could use at its start',
+    (v) => v.server.ready.processSize.coreCount,
+  ),
+  gauge(
+    'zabra_io_threads',
+    'Threads for client sockets',
+    (v) => v.server.ready.processSize.ioThreadCount,
   ),
 ];

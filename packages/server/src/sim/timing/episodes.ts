@@ -26,6 +26,7 @@ const CLIENTS_KEPT = 'The clients of a quorum stay connected while it replaces t
 const UNDISTURBED = 'A member that is alone in its suspicion disturbs nobody';
 const ANY_INTERVAL = 'A client that pings within its timeout keeps its connection';
 const RECONFIGURES = 'A healthy ensemble commits a reconfiguration';
+const THREAD_ALONE = 'A stalled I/O thread disturbs only its own clients';
 const STOPS = 'A planned stop ends';
 
 /** How far the members' clocks may be ahead of the simulated time, as a factor. */
@@ -121,6 +122,26 @@ function stall(stage: Stage): void {
   before.expectNoElection(LEADER_STAYS);
   before.expectConnected(CLIENTS_STAY, sids, stallMs);
   if (what !== 'process') before.expectLocalsConnected();
+}
+
+/** The I/O thread of one member stalls with replies in its ring, often until sessions expire. */
+function stalledThread(stage: Stage): void {
+  const { prng, sids, clock } = stage;
+  const { sid, timeoutMs } = prng.pick(stage.residents);
+  const ms = 1 + prng.below(prng.pick([Math.floor(timeoutMs / 3), 3 * timeoutMs]));
+  for (const resident of stage.residents) {
+    if (resident.sid === sid) resident.work(1000, clock.nowUs + 100_000);
+  }
+  stage.run(prng.below(100));
+  stage.note(`the I/O thread of server ${sid} stalls for ${ms} ms`);
+  const before = new Witness(stage);
+  stage.server(sid).stallIoThread(ms * 1000);
+  stage.run(ms);
+  const { stallMs } = before;
+  stage.recover();
+  before.expectNoElection(THREAD_ALONE);
+  before.expectConnected(THREAD_ALONE, othersThan(sids, sid), 0);
+  before.expectConnected(CLIENTS_STAY, [sid], stallMs);
 }
 
 /** Large writes cross slow links. A single one may take longer than syncLimit. */
@@ -370,6 +391,7 @@ export const EPISODES = {
   reset,
   brokenLinks,
   stop,
+  stalledThread,
 };
 
 export type EpisodeName = keyof typeof EPISODES;

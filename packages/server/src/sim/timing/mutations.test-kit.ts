@@ -87,6 +87,20 @@ const EDITS: readonly Omit<Mutation, 'seeds' | 'hasTiming'>[] = [
     property: /only for a stated reason/,
   },
   {
+    rule: 'An I/O thread sends no reply whose lease has ended in its ring',
+    file: 'sim/world/sim-io-thread.js',
+    find: 'this.#world.watch.nowMs() >= sendByMs',
+    replace: 'false',
+    property: /confirms an expired session/,
+  },
+  {
+    rule: 'A learner wakes when its leader is silent or its lease is old',
+    file: 'peer/idle-sleep.js',
+    find: 'isAwake ? now :',
+    replace: 'isAwake ? now : member?.learning ? now + 10 * pace.pingMs :',
+    property: /replaces a lost leader/,
+  },
+  {
     rule: 'A planned stop waits for the replies',
     file: 'peer/graceful-shutdown.js',
     find: 'elapsedMs < this.#answerMsMax',

@@ -127,7 +127,7 @@ export class Stage {
   }
 
   /** Starts the servers. Each gets a busy and an idle client, and some get a pinger. */
-  open(): void {
+  open(workUs = WORK_US): void {
     const { prng, plan } = this;
     const world = this.#world;
     this.recover();
@@ -136,7 +136,7 @@ export class Stage {
       for (const isBusy of [true, false]) {
         const resident = new Resident(world, this.residents.length + 1, sid, drawTimeoutMs());
         this.residents.push(resident);
-        if (isBusy) resident.work(WORK_US);
+        if (isBusy) resident.work(workUs);
       }
       if (!prng.chance(1, 2)) continue;
       const timeoutMs = plan.tickTimeMs * prng.pick([2, 3]);

@@ -14,6 +14,9 @@ import { Stage } from './stage.ts';
 import { drawTimingPlan } from './timing-plan.ts';
 
 const EPISODE_COUNT = 2;
+/** In some runs, requests are so rare that most faults find the members asleep. */
+const IDLE_ONE_IN = 4;
+const IDLE_WORK_US = 30_000_000;
 /** The episodes from which a run draws; the more important ones are listed several times. */
 const DRAWN: readonly EpisodeName[] = [
   'stall',
@@ -49,13 +52,17 @@ export function simulateTiming(seed: number, listener: TraceListener | null): Ti
   const trace = new Trace(clock, listener);
   const stage = new Stage(plan, prng, clock, trace);
   const counts = Object.fromEntries(DRAWN.map((name) => [name, 0])) as Record<EpisodeName, number>;
+  counts.stalledThread = 0;
   const failure = failureOf(() => {
-    stage.open();
+    stage.open(seed % IDLE_ONE_IN === 0 ? IDLE_WORK_US : undefined);
     for (let count = 0; count < EPISODE_COUNT; count++) {
       const name = prng.pick(DRAWN);
       counts[name]++;
       stage.play(EPISODES[name]);
     }
+    if (!plan.hasIoThreads) return;
+    counts.stalledThread++;
+    stage.play(EPISODES.stalledThread);
   });
   const simulatedMs = stage.nowMs;
   return { seed, failure, hash: trace.hash(), plan, counts: { ...counts, simulatedMs } };

@@ -118,7 +118,9 @@ export function drawPlan(prng: Prng) {
   const backlogBytesMax = keepsFew ? plan.commitLogCount * 200 : Infinity;
   // `diverges`: after healing, one member's tree is changed without a transaction.
   const fixed = { scrubIntervalMs: 0, isLogSeparate: false, diverges: false };
-  return { ...plan, faults, undeclared, backlogBytesMax, ...fixed };
+  // A third of the runs. A draw of its own would change the plans that are derived from this one.
+  const hasIoThreads = plan.preAllocBytes === 16_384;
+  return { ...plan, faults, undeclared, backlogBytesMax, hasIoThreads, ...fixed };
 }
 
 /**

@@ -8,6 +8,7 @@
  */
 
 import type { DiskRequest } from '../../log/disk.ts';
+import { LIGHT_BYTES } from '../../ops/base/tuning.ts';
 import type { Machine } from '../../peer/api/machine.ts';
 import {
   type Dial,
@@ -22,10 +23,15 @@ import {
 import type { Planned } from './sim-clock.ts';
 import type { SimConfigStore } from './sim-config-store.ts';
 import type { SimDisk } from './sim-disk.ts';
-import { type Endpoint, type EndpointOwner, type SimWorld, TLS_HOST_PREFIX } from './sim-net.ts';
+import { SimIoThread } from './sim-io-thread.ts';
+import {
+  DEAF,
+  type Endpoint,
+  type EndpointOwner,
+  type SimWorld,
+  TLS_HOST_PREFIX,
+} from './sim-net.ts';
 
-/** A turn happens at least this often. */
-const TURN_US_MAX = 20_000;
 /** The delay between closing a connection and the close notification. */
 const CLOSED_AFTER_US = 200;
 
@@ -63,6 +69,7 @@ export interface LifeWorld extends SimWorld {
   readonly configs: SimConfigStore;
   readonly host: string;
   readonly watch: Watch;
+  readonly hasIoThread: boolean;
   /** The current pace; a healed host is fast again. */
   readonly pace: () => PaceOptions;
 }
@@ -82,6 +89,8 @@ type Input<M> = (machine: M) => void;
 
 export class ProcessLife<M extends Machine> {
   readonly machine: M;
+  /** Null if the main thread owns the sockets of clients. */
+  readonly thread: SimIoThread | null;
   readonly #world: LifeWorld;
   readonly #observer: LifeObserver;
   /** Keyed by output id. Clients and links have separate maps, because their ids may collide. */
@@ -100,6 +109,7 @@ export class ProcessLife<M extends Machine> {
   constructor(world: LifeWorld, observer: LifeObserver, machine: M) {
     this.machine = machine;
     machine.ready.takesShared = true;
+    this.thread = world.hasIoThread ? new SimIoThread(world) : null;
     this.#world = world;
     this.#observer = observer;
     this.#busyUntilUs = world.clock.nowUs;
@@ -123,6 +133,7 @@ export class ProcessLife<M extends Machine> {
   end(isSilent: boolean): void {
     if (this.#isOver) return;
     this.#isOver = true;
+    this.thread?.end();
     this.#world.clock.cancel(this.#turn);
     for (const port of this.#listeningPorts) this.#world.net.stopListening(this.#world.host, port);
     const known = [...this.#clients.values(), ...this.#links.values()];
@@ -145,6 +156,7 @@ export class ProcessLife<M extends Machine> {
 
   /** The process does nothing for a while, as when its machine is suspended. */
   pause(us: number): void {
+    this.thread?.stall(us);
     this.#busyUntilUs = Math.max(this.#busyUntilUs, this.#world.clock.nowUs + us);
     this.#world.clock.cancel(this.#turn);
     this.#turn = null;
@@ -155,6 +167,11 @@ export class ProcessLife<M extends Machine> {
     if (this.#isOver) return;
     this.#inbox.push(input);
     this.#plan(Math.max(this.#busyUntilUs, this.#world.clock.nowUs));
+  }
+
+  #putFrom(link: Link, input: Input<M>): void {
+    if (link.isClient && this.thread !== null) this.thread.pass(() => this.#put(input));
+    else this.#put(input);
   }
 
   #plan(atUs: number): void {
@@ -181,16 +198,19 @@ export class ProcessLife<M extends Machine> {
       return;
     }
     this.#busyUntilUs = clock.nowUs + this.#turnUs(inbox.length);
-    const { wantsTurn, exit } = this.machine.ready;
+    const { wantsTurn, sleepMs, exit } = this.machine.ready;
     this.#drain();
     this.#observer.onTurnEnd();
     if (this.#isOver) return;
     if (exit !== null) {
+      this.thread?.finish();
       this.#observer.onExit(exit);
       return;
     }
     const isSoon = wantsTurn || this.#inbox.length > 0;
-    this.#plan(isSoon ? this.#busyUntilUs : Math.max(this.#busyUntilUs, clock.nowUs + TURN_US_MAX));
+    this.#plan(
+      isSoon ? this.#busyUntilUs : Math.max(this.#busyUntilUs, clock.nowUs + sleepMs * 1000),
+    );
   }
 
   /** A real socket reports each write that completes, not only the last one. */
@@ -237,6 +257,10 @@ export class ProcessLife<M extends Machine> {
     const link = (output.lane === 'client' ? this.#clients : this.#links).get(output.id);
     const endpoint = link?.endpoint ?? null;
     if (link === undefined || endpoint === null) return;
+    if (link.isClient && this.thread !== null) {
+      this.#passToThread(this.thread, link, output, endpoint);
+      return;
+    }
     if (output.destroy) {
       endpoint.destroy();
       this.#closedHere(link);
@@ -255,6 +279,18 @@ export class ProcessLife<M extends Machine> {
       link.isReadingStopped = output.pauseReading;
       endpoint.stopReading(output.pauseReading);
     }
+  }
+
+  #passToThread(thread: SimIoThread, link: Link, output: Output, endpoint: Endpoint): void {
+    const isHeavy = output.bytes.position + output.unsentBytes > LIGHT_BYTES;
+    thread.flush(output, endpoint, {
+      onOverdue: () => this.#putFor(link, ({ ready }) => ready.touch(output)),
+      onFlushed: (isClosed) => {
+        if (isClosed) this.#closedHere(link);
+        else this.#backlogged.add(output);
+        if (isHeavy) this.#put(() => undefined);
+      },
+    });
   }
 
   #dial({ output, host, port }: Dial): void {
@@ -286,7 +322,7 @@ export class ProcessLife<M extends Machine> {
     link.endpoint = endpoint;
     this.#unheard.add(link);
     const { host, port } = endpoint.other;
-    this.#put((machine) => {
+    this.#putFrom(link, (machine) => {
       this.#unheard.delete(link);
       const output = isLinkKind(kind)
         ? machine.onLinkOpen(kind, host, port)
@@ -303,6 +339,7 @@ export class ProcessLife<M extends Machine> {
       onBytes: (buffer, start, end) =>
         this.#putFor(link, (machine, id) => {
           if (!link.isClient) return machine.onLinkBytes(id, buffer, start, end);
+          if (link.endpoint?.owner === DEAF) return;
           this.#world.net.onRead(link.endpoint as Endpoint, buffer.subarray(start, end));
           machine.onClientBytes(id, buffer, start, end);
         }),
@@ -316,7 +353,7 @@ export class ProcessLife<M extends Machine> {
 
   /** Queues an input, which is dropped if this server closes the connection before delivery. */
   #putFor(link: Link, input: (machine: M, id: number) => void): void {
-    this.#put((machine) => {
+    this.#putFrom(link, (machine) => {
       if (link.endpoint !== null && link.output !== null) input(machine, link.output.id);
     });
   }
@@ -330,7 +367,7 @@ export class ProcessLife<M extends Machine> {
   #closed(link: Link, reason: string): void {
     if (link.isClosed) return;
     link.isClosed = true;
-    this.#put((machine) => {
+    this.#putFrom(link, (machine) => {
       link.endpoint = null;
       if (link.output === null) return;
       const { id } = link.output;

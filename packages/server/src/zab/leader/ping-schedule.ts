@@ -53,6 +53,7 @@ export class PingSchedule {
     const isDue = now >= this.#nextMs;
     const stamp = Math.max(Math.floor(now * STAMPS_PER_MS), this.stamp + 1);
     if (isDue) this.#nextMs = now + pingMs;
+    this.#host.pace.nextPingMs = this.#nextMs;
     for (const handler of handlers.values()) {
       const leaseMs = handler.hearing.leaseMs(confirmedMs);
       const isBehind = leaseMs > handler.grantedMs + 2 * pingMs;
