@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import fc from 'fast-check';
-import { findCauses } from './findings.ts';
+import { findCauses, findingText } from './findings.ts';
 import type { MemberState } from './member-state.ts';
 import { accountsOf, timingOf } from './member-timing.ts';
 
@@ -37,6 +37,7 @@ function statesOf(members: readonly Measured[]): MemberState[] {
       stageMs: {},
       delayMs: { sync, pause },
       loadRatio: { busy, cpu },
+      size: null,
       roundTripMs: index === 0 ? trips : {},
     },
     ...facts,
@@ -79,6 +80,9 @@ const ROWS: readonly (readonly [name: string, members: Measured[], findings: str
   ['a starved follower', [{}, { pause: 90, sync: 300, trip: 300 }, {}], ['starved-process 2']],
   ['a starved leader', [{ pause: 150 }, { trip: 340 }, { trip: 160 }], ['starved-process 1']],
   ['pauses from its own work', [{}, { pause: 90, cpu: 0.9 }, {}], []],
+  ['a saturated leader', [{ busy: 0.97, cpu: 1.1 }, {}, {}], ['saturated-thread 1']],
+  ['a leader with some time to spare', [{ busy: 0.8, cpu: 1.1 }, {}, {}], []],
+  ['a flood that saturates', [{ ...traffic(9000, 9500), cpu: 1 }], ['flooding-client 1']],
   ['a flood of requests', [{}, { ...traffic(9000, 9500), pause: 40 }, {}], ['flooding-client 2']],
   ['a flood of bytes', [traffic(50, 900, 50 << 20), {}, {}], ['flooding-client 1']],
   ['a fast client of an idle member', [{ ...traffic(9000, 9000), busy: 0.2 }, {}, {}], []],
@@ -101,6 +105,34 @@ for (const [name, members, expected] of ROWS) {
         (one) => `${one.cause} ${one.sid}${one.isFault ? '!' : ''}`,
       ),
       expected,
+    );
+  });
+}
+
+const SATURATIONS = [
+  { cores: 4, threads: 0, busy: 0.95, io: 0, text: /main thread .* 95%.*zabra.ioThreads=2 / },
+  { cores: 64, threads: 0, busy: 0.95, io: 0, text: /64 cores: set zabra.ioThreads=4 / },
+  { cores: 2.5, threads: 0, busy: 0.95, io: 0, text: /main thread .* Spread its clients/ },
+  { cores: 16, threads: 2, busy: 0.95, io: 0.95, text: /main thread .* Spread its clients/ },
+  { cores: 16, threads: 4, busy: 0.3, io: 0.92, text: /threads .* 92%.*zabra.ioThreads=8 / },
+  { cores: 4, threads: 2, busy: 0.3, io: 0.92, text: /I\/O threads .* Spread its clients/ },
+];
+
+for (const { cores, threads, busy, io, text } of SATURATIONS) {
+  it(`advises a member with ${cores} cores and ${threads} threads, busy ${busy} and ${io}`, () => {
+    const facts = {
+      zabra_cores: cores,
+      zabra_io_threads: threads,
+      busy_zabra_load_ratio: busy,
+      io_zabra_load_ratio: io,
+      cpu_zabra_load_ratio: 1,
+    };
+    const timing = timingOf(new Map(Object.entries(facts).map(([key, one]) => [key, `${one}`])));
+    assert.match(
+      findCauses(statesOf([{ timing }]))
+        .map(findingText)
+        .join(),
+      text,
     );
   });
 }

@@ -20,6 +20,7 @@ import { addressOf } from './members.ts';
 export type Cause =
   | 'flooding-client'
   | 'starved-process'
+  | 'saturated-thread'
   | 'slow-disk'
   | 'lagging-member'
   | 'slow-link'
@@ -47,6 +48,12 @@ const STANDS_OUT_FACTOR = 4;
 const LONG_MS = 100;
 /** "Most" of the time, of a CPU core, or of a member's traffic. */
 const MOST = 0.5;
+/** A thread is saturated if it is busy for this share of the time, and not for lack of a CPU. */
+const SATURATED = 0.9;
+const SATURATED_CPU = 0.75;
+/** One core is for the main thread, and one for the disk, the collector and the kernel. */
+const KEPT_CORES = 2;
+const SUGGESTED_THREADS_MAX = 4;
 /** A client that stays below both rates is not a flood, however small the server is. */
 const FLOOD_REQUESTS = 1000;
 const FLOOD_BYTES = 10 << 20;
@@ -56,7 +63,14 @@ const SLOW_SYNC_MS = 20;
 /** On a busy machine, a write and its sync each wait for a CPU in two threads. */
 const PAUSES_PER_SYNC = 4;
 
-const SLOWNESS: readonly Rule[] = [floodingClient, starvedProcess, slowDisk, lagging, slowLink];
+const SLOWNESS: readonly Rule[] = [
+  floodingClient,
+  starvedProcess,
+  saturatedThread,
+  slowDisk,
+  lagging,
+  slowLink,
+];
 
 export function findCauses(states: readonly MemberState[]): Finding[] {
   const serving = states.filter(({ role }) => role !== null);
@@ -155,6 +169,26 @@ function starvedProcess(state: MemberState, states: readonly MemberState[]): Ver
     cause: 'starved-process',
     evidence: `gets ${percent(cpuRatio)} of a CPU, and its pauses delay requests by ${delay}`,
     nextStep: 'Check its CPU limit, swapping, and the other processes on its machine',
+  };
+}
+
+function saturatedThread({ timing }: MemberState): Verdict | null {
+  const { busy = 0, io = 0, cpu = 0 } = timing?.loadRatio ?? {};
+  if (Math.max(busy, io) < SATURATED || cpu < SATURATED_CPU) return null;
+  const { coreCount = 0, ioThreadCount = 0 } = timing?.size ?? {};
+  const isMain = busy >= SATURATED;
+  const wantedCount = Math.min(
+    Math.floor(coreCount) - KEPT_CORES,
+    Math.max(SUGGESTED_THREADS_MAX, 2 * ioThreadCount),
+  );
+  const mayHelp = wantedCount > ioThreadCount && (ioThreadCount === 0 || !isMain);
+  const threads = isMain ? 'a main thread that is' : 'I/O threads that are';
+  return {
+    cause: 'saturated-thread',
+    evidence: `has ${threads} busy ${percent(isMain ? busy : io)} of the time`,
+    nextStep: mayHelp
+      ? `It has ${Math.floor(coreCount)} cores: set zabra.ioThreads=${wantedCount} and restart it`
+      : 'Spread its clients over more members, or reduce the load; "zabra top" shows its source',
   };
 }
 

@@ -8,8 +8,10 @@ export interface MemberTiming {
   readonly stageMs: Keyed;
   /** `sync` and `pause`. */
   readonly delayMs: Keyed;
-  /** `busy` and `cpu`. */
+  /** `busy`, `cpu` and `io`. */
   readonly loadRatio: Keyed;
+  /** Null if the member does not report them. */
+  readonly size: { readonly coreCount: number; readonly ioThreadCount: number } | null;
   /** By the server ID of each learner that this member serves. */
   readonly roundTripMs: Keyed;
 }
@@ -24,7 +26,10 @@ export interface MemoryAccount {
 type Facts = ReadonlyMap<string, string>;
 
 export function timingOf(facts: Facts): MemberTiming {
+  const coreCount = Number(facts.get('zabra_cores'));
+  const ioThreadCount = Number(facts.get('zabra_io_threads'));
   return {
+    size: coreCount > 0 && ioThreadCount >= 0 ? { coreCount, ioThreadCount } : null,
     stageMs: keyed(facts, 'zabra_write_stage_ms'),
     delayMs: keyed(facts, 'zabra_delay_ms'),
     loadRatio: keyed(facts, 'zabra_load_ratio'),

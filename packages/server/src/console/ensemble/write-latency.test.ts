@@ -28,6 +28,7 @@ function statesOf(waitMs: number, followers: readonly Follower[]): MemberState[]
       stageMs: { queue: 1, sync, quorum: waitMs, apply: 1 },
       delayMs: { sync },
       loadRatio: {},
+      size: null,
       roundTripMs: index === 0 ? roundTripMs : {},
     },
   }));

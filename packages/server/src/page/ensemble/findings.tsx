@@ -7,6 +7,7 @@ import { memberLink } from './member-parts.tsx';
 const TITLES: Readonly<Record<Finding['cause'], string>> = {
   'flooding-client': 'Flooding client',
   'starved-process': 'Starved process',
+  'saturated-thread': 'Saturated thread',
   'slow-disk': 'Slow disk',
   'lagging-member': 'Lagging member',
   'slow-link': 'Slow or lossy link',
