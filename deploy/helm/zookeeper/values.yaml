@@ -55,6 +55,8 @@ minSessionTimeout: 4000
 maxSessionTimeout: 40000
 snapCount: null
 preAllocSize: null
+# Threads for client sockets and TLS (zabra.ioThreads). Each needs a CPU core and 20 MiB of memory.
+ioThreads: 0
 # Data size in MB above which a server logs a warning. Regardless of this value, writes that add
 # data are refused before resources.limits.memory is reached.
 heapSize: null

@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set console.enabled=true --set console.url=https://zk.example.com --set console.existingSecret=zk-console --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources b122ce99871bf333
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ioThreads=2 --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set console.enabled=true --set console.url=https://zk.example.com --set console.existingSecret=zk-console --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources 774b4518a209d307
 ---
 # Source: zookeeper/templates/network-policy.yaml
 apiVersion: networking.k8s.io/v1
@@ -155,11 +155,12 @@ data:
     zabra.emptyNeedsAllVoters=true
     zabra.healthPort=8080
     zabra.logLevel=info
+    zabra.ioThreads=2
     quorum.auth.enableSasl=true
     quorum.auth.learnerRequireSasl=true
     quorum.auth.serverRequireSasl=true
     extendedTypesEnabled=true
-  checksum: "e2feb433afbbc97763dda27b16306542cff9025b7fd81451b9583b0064e6f3da"
+  checksum: "6065319ca0e2a22c2c89c84337ac10b6ccc4328a7ec6dfcdc8097a8cdd68c99b"
   members: "5"
   replicas: "5"
   fixed: "ordinals.start=1,persistence.enabled=true,persistence.layout=zabra,containerPorts.client=2181,containerPorts.follower=2888,containerPorts.election=3888"
@@ -461,9 +462,9 @@ metadata:
     zabra/access: 404081ca/1
     zabra/chart: zookeeper
     zabra/layout: zabra
-    zabra/pod-checksum: fc43ccf3d7d07b6f303a097df2a38f8fbf2208172db356d1938b761d595ec566
+    zabra/pod-checksum: fece3c20324697c21dbc203ae3c502067f318fc435e24669f299a4b5e904c881
     zabra/replicas: "5"
-    zabra/values: e5602410/1
+    zabra/values: 7e4ff6c1/1
 spec:
   serviceName: my-zookeeper-headless
   replicas: 5
@@ -488,7 +489,7 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: zookeeper
       annotations:
-        checksum/configuration: "e2feb433afbbc97763dda27b16306542cff9025b7fd81451b9583b0064e6f3da"
+        checksum/configuration: "6065319ca0e2a22c2c89c84337ac10b6ccc4328a7ec6dfcdc8097a8cdd68c99b"
         checksum/logins: "44a205398840ce01e5e35aace4a0ed5faff27dd22625e7095b0d5a4bdfd9e9c7"
     spec:
       serviceAccountName: "my-zookeeper"
@@ -555,7 +556,7 @@ spec:
         - name: ZABRA_FIRST_ORDINAL
           value: "1"
         - name: ZABRA_REVISION_CONFIG
-          value: ZGF0YURpcj0vdmFyL2xpYi96b29rZWVwZXIvZGF0YQpkYXRhTG9nRGlyPS9sb2cKdGlja1RpbWU9MjAwMAppbml0TGltaXQ9MTAKc3luY0xpbWl0PTUKbWF4Q2xpZW50Q254bnM9NjAKbWluU2Vzc2lvblRpbWVvdXQ9NDAwMAptYXhTZXNzaW9uVGltZW91dD00MDAwMAphdXRvcHVyZ2Uuc25hcFJldGFpbkNvdW50PTUKYXV0b3B1cmdlLnB1cmdlSW50ZXJ2YWw9MQo0bHcuY29tbWFuZHMud2hpdGVsaXN0PXJ1b2ssc3J2cixzdGF0LG1udHIsY29uZixpc3JvCnN0YW5kYWxvbmVFbmFibGVkPWZhbHNlCnJlY29uZmlnRW5hYmxlZD10cnVlCnF1b3J1bUxpc3Rlbk9uQWxsSVBzPXRydWUKemFicmEuZW1wdHlOZWVkc0FsbFZvdGVycz10cnVlCnphYnJhLmhlYWx0aFBvcnQ9ODA4MAp6YWJyYS5sb2dMZXZlbD1pbmZvCnF1b3J1bS5hdXRoLmVuYWJsZVNhc2w9dHJ1ZQpxdW9ydW0uYXV0aC5sZWFybmVyUmVxdWlyZVNhc2w9dHJ1ZQpxdW9ydW0uYXV0aC5zZXJ2ZXJSZXF1aXJlU2FzbD10cnVlCmV4dGVuZGVkVHlwZXNFbmFibGVkPXRydWU=
+          value: ZGF0YURpcj0vdmFyL2xpYi96b29rZWVwZXIvZGF0YQpkYXRhTG9nRGlyPS9sb2cKdGlja1RpbWU9MjAwMAppbml0TGltaXQ9MTAKc3luY0xpbWl0PTUKbWF4Q2xpZW50Q254bnM9NjAKbWluU2Vzc2lvblRpbWVvdXQ9NDAwMAptYXhTZXNzaW9uVGltZW91dD00MDAwMAphdXRvcHVyZ2Uuc25hcFJldGFpbkNvdW50PTUKYXV0b3B1cmdlLnB1cmdlSW50ZXJ2YWw9MQo0bHcuY29tbWFuZHMud2hpdGVsaXN0PXJ1b2ssc3J2cixzdGF0LG1udHIsY29uZixpc3JvCnN0YW5kYWxvbmVFbmFibGVkPWZhbHNlCnJlY29uZmlnRW5hYmxlZD10cnVlCnF1b3J1bUxpc3Rlbk9uQWxsSVBzPXRydWUKemFicmEuZW1wdHlOZWVkc0FsbFZvdGVycz10cnVlCnphYnJhLmhlYWx0aFBvcnQ9ODA4MAp6YWJyYS5sb2dMZXZlbD1pbmZvCnphYnJhLmlvVGhyZWFkcz0yCnF1b3J1bS5hdXRoLmVuYWJsZVNhc2w9dHJ1ZQpxdW9ydW0uYXV0aC5sZWFybmVyUmVxdWlyZVNhc2w9dHJ1ZQpxdW9ydW0uYXV0aC5zZXJ2ZXJSZXF1aXJlU2FzbD10cnVlCmV4dGVuZGVkVHlwZXNFbmFibGVkPXRydWU=
         - name: ZK_CLI_COMPAT
           value: ""
         - name: ZOO_CLIENT_PASSWORD_FILE

@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources b122ce99871bf333
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 774b4518a209d307
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -140,9 +140,9 @@ metadata:
     zabra/access: 6bde4ebe/1
     zabra/chart: zookeeper
     zabra/layout: zabra
-    zabra/pod-checksum: b06ec926b1adfabd54029ffabb2864b3bb4dd5bb6d8bff745f3d6f0ce0df7e67
+    zabra/pod-checksum: 32ba55fe6788522fe1fd30303afb6e148098c0def59e06c0a0fa93e450da1e3f
     zabra/replicas: "3"
-    zabra/values: f41a2142/1
+    zabra/values: 91f2262e/1
 spec:
   serviceName: my-zookeeper-headless
   replicas: 3

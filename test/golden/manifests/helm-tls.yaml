@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources b122ce99871bf333
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources 774b4518a209d307
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -156,9 +156,9 @@ metadata:
     zabra/access: 841dd78a/1
     zabra/chart: zookeeper
     zabra/layout: zabra
-    zabra/pod-checksum: d0cea8d877960a251a7808e928265501c446be6647117b53147c456a60b44089
+    zabra/pod-checksum: b1f715e2e539eb107e6f82fc05bfb85d081574540cf90dc83d9771e5fea0872d
     zabra/replicas: "3"
-    zabra/values: 146c8210/1
+    zabra/values: 68f25b87/1
 spec:
   serviceName: my-zookeeper-headless
   replicas: 3

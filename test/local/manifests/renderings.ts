@@ -38,6 +38,7 @@ const ALL = [
   'auth.existingSecret=zk-admin',
   'persistence.storageClass=fast',
   'extraConfig=extendedTypesEnabled=true',
+  'ioThreads=2',
   'ordinals.start=1',
   'auth.client.enabled=true',
   'auth.quorum.enabled=true',

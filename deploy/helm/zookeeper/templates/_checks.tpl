@@ -250,7 +250,7 @@ ZOO_DATA_DIR cannot: their image overwrites it. */ -}}
 {{- $known := regexSplit "\\s+" `
   enabled global nameOverride fullnameOverride clusterDomain commonLabels commonAnnotations image
   replicaCount initialMembers scaling ordinals tickTime initLimit syncLimit maxClientCnxns
-  minSessionTimeout maxSessionTimeout snapCount preAllocSize heapSize jvmFlags
+  minSessionTimeout maxSessionTimeout snapCount preAllocSize ioThreads heapSize jvmFlags
   fourlwCommandsWhitelist logLevel autopurge extraConfig auth containerPorts podManagementPolicy
   updateStrategy terminationGracePeriodSeconds resources podLabels podAnnotations nodeSelector
   tolerations affinity topologySpreadConstraints priorityClassName extraEnvVars extraEnvVarsCM

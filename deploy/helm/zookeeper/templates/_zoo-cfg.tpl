@@ -40,6 +40,9 @@ zabra.healthPort={{ .Values.containerPorts.metrics }}
 {{ $key }}={{ int64 . }}
 {{- end }}
 {{- end }}
+{{- with int64 .Values.ioThreads }}
+zabra.ioThreads={{ . }}
+{{- end }}
 {{- if (.Values.auth.quorum).enabled }}
 quorum.auth.enableSasl=true
 quorum.auth.learnerRequireSasl=true
