@@ -22,6 +22,7 @@ mutations every mutation, including those that few seeds detect
 fuzz ten million fuzzed inputs
 recipes 1,000 seeds of the recipes, their contract at every request, a queue of 10,000 items
 processes all process and console tests, and the commands of the manual (peers, root)
+threads the process, admission, differential and limit tests with I/O threads (peers, root)
 releases the data, programs and manuals of every earlier release (peers)
 interop all interoperation tests, including the files and rows that CI leaves out (peers)
 third-party the published test suites of kazoo and the Go client (peers)
@@ -116,6 +117,15 @@ night_processes() {
   part 'processes' "${tests[@]}" test/integration/process test/integration/console \
     test/system/manual
   part 'commands' bash scripts/test-commands.sh
+}
+
+night_threads() {
+  install_peers
+  local with=(env ZABRA_IO_THREADS=2 "${tests[@]}")
+  part 'processes with I/O threads' "${with[@]}" test/integration/{process,admission,differential} \
+    test/integration/interop/differential.test.ts
+  part 'limits with I/O threads' "${with[@]}" test/system/limits
+  part 'chaos with I/O threads' env ZABRA_CHAOS_SECONDS=300 "${with[@]}" test/integration/chaos
 }
 
 night_releases() {

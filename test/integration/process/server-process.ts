@@ -63,7 +63,7 @@ export class ServerProcess {
     // Give all kinds the same niceness: Zabra would try to raise its priority from the default.
     const child = spawn('nice', ['-n', '1', ...this.launcher, command, ...args], {
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...process.env, ...this.environment },
+      env: withIoThreads(this.kind, { ...process.env, ...this.environment }),
     });
     // Write synchronously: callers read the complete log as soon as the process has exited.
     const keep = (chunk: Buffer): void => appendFileSync(this.logFile, chunk);
@@ -119,6 +119,13 @@ export class ServerProcess {
  */
 export function rootOf(kind: 'zabra' | Release): string {
   return kind === 'zabra' ? ROOT : releaseRoot(kind, ROOT);
+}
+
+/** With ZABRA_IO_THREADS=N, the servers of this build have that many I/O threads. */
+function withIoThreads(kind: ServerKind, environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const { ZABRA_IO_THREADS: count = '', SERVER_JVMFLAGS: flags = '' } = environment;
+  if (kind !== 'zabra' || count === '') return environment;
+  return { ...environment, SERVER_JVMFLAGS: `-Dzabra.ioThreads=${count} ${flags}` };
 }
 
 function commandOf(kind: ServerKind, configFile: string): [string, string[]] {
