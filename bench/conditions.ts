@@ -32,6 +32,15 @@ export function slowSyncs(directory: string, delayMs: number): Record<string, st
   return { LD_PRELOAD: library, UV_USE_IO_URING: '0' };
 }
 
+/** Returns the variables with which Apache sizes its thread pools for this many cores. */
+export function apacheCores(count: number): Record<string, string> {
+  return { JAVA_TOOL_OPTIONS: `-XX:ActiveProcessorCount=${count}` };
+}
+
+export function ioThreads(count: number): Record<string, string> {
+  return { ZABRA_IO_THREADS: String(count) };
+}
+
 /** Writes a key store and a trust store into `directory`. */
 export function makeTls(directory: string): Tls {
   const authority = new Authority();

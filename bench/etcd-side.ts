@@ -101,6 +101,9 @@ export class EtcdSide {
       p50Ms: median(latencies),
       p99Ms: quantile(latencies, 0.99),
       processorUs: (after.processorUs - before.processorUs) / count,
+      // Go moves its work between threads.
+      busiestUs: Number.NaN,
+      mainUs: Number.NaN,
       diskMbPerSecond: (after.writtenBytes - before.writtenBytes) / seconds / 1e6,
     };
   }

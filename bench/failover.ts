@@ -7,6 +7,7 @@
  *   npm run bench:failover
  *     --rounds N (50)   events of each kind per system
  *     --block N (5)     rounds before switching to the other system
+ *     --peer RELEASE    compares with an earlier release instead, such as zabra-0.4.0
  *     --out FILE        also writes the table, as Markdown
  */
 
@@ -16,9 +17,21 @@ import { cpus } from 'node:os';
 import { parseArgs } from 'node:util';
 import { ROOT as CHECKOUT, type ServerKind } from '../test/integration/process/server-process.ts';
 import { type FailoverEvent, type FailoverRound, FailoverSide } from './failover-side.ts';
-import { javaVersion, median, numberOf, quantile } from './figures.ts';
+import { median, numberOf, quantile } from './figures.ts';
+import { APACHE, peerOf } from './peer.ts';
 
-const APACHE: ServerKind = 'apache-3.9.5';
+const { values } = parseArgs({
+  options: {
+    rounds: { type: 'string', default: '50' },
+    block: { type: 'string', default: '5' },
+    peer: { type: 'string', default: APACHE },
+    out: { type: 'string' },
+  },
+});
+const roundCount = numberOf('--rounds', values.rounds, 1);
+const blockCount = numberOf('--block', values.block, 1);
+const peer = peerOf(values.peer);
+if (peer.kind === 'zabra') throw new Error('Cannot measure: --peer must be another system');
 
 interface Row {
   readonly event: FailoverEvent;
@@ -36,21 +49,11 @@ const EVENTS: Readonly<Record<FailoverEvent, string>> = {
 
 const ROWS: readonly Row[] = [
   { event: 'kill', kind: 'zabra', wanted: 'median 200', rounds: [] },
-  { event: 'kill', kind: APACHE, wanted: '', rounds: [] },
+  { event: 'kill', kind: peer.kind, wanted: '', rounds: [] },
   { event: 'stop', kind: 'zabra', wanted: 'median 50, worst 100', rounds: [] },
-  { event: 'stop', kind: APACHE, wanted: '', rounds: [] },
+  { event: 'stop', kind: peer.kind, wanted: '', rounds: [] },
   { event: 'yield', kind: 'zabra', wanted: 'median 50, worst 100', rounds: [] },
 ];
-
-const { values } = parseArgs({
-  options: {
-    rounds: { type: 'string', default: '50' },
-    block: { type: 'string', default: '5' },
-    out: { type: 'string' },
-  },
-});
-const roundCount = numberOf('--rounds', values.rounds, 1);
-const blockCount = numberOf('--block', values.block, 1);
 
 async function measure(sides: readonly FailoverSide[]): Promise<void> {
   for (const side of sides) {
@@ -114,14 +117,14 @@ async function main(): Promise<void> {
   const sides: FailoverSide[] = [];
   let failed = true;
   try {
-    for (const kind of ['zabra', APACHE] as const) sides.push(await FailoverSide.start(kind));
+    for (const kind of ['zabra', peer.kind] as const) sides.push(await FailoverSide.start(kind));
     await measure(sides);
     failed = false;
   } finally {
     for (const side of sides) await side.end(failed);
   }
   const about =
-    `Apache ZooKeeper 3.9.5 on ${javaVersion()}, Node ${process.version}, ${cpus().length} cores ` +
+    `${peer.title()}, Node ${process.version}, ${cpus().length} cores ` +
     'shared by all servers and the client, fsync on, tickTime 2000; one client writes through ' +
     `the followers, one write at a time; the systems alternate every ${blockCount} rounds. ` +
     "Times run from the kill, or otherwise from the old epoch's last write, to the first write " +

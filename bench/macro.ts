@@ -4,6 +4,7 @@
  * the median of the ratios, because absolute figures from a shared machine mean little.
  *
  *   npm run bench -- --quick            reads, writes and synchronous writers, 1 and 3 servers
+ *   npm run bench -- --ceiling          the loads of applications: unpipelined, TLS, watches
  *   npm run bench                       all workloads
  *     --rounds N (5)  --seconds S (2)   number of slices per system, and their length
  *     --starts N (1)                    repeats all of that on newly started servers
@@ -15,6 +16,8 @@
  *     --round-trip-ms MS                delays the links between members; needs `cc`. One writer
  *                                       is then also measured on etcd, if that is installed
  *     --tls                             TLS between members and to clients
+ *     --io-threads N                    also measures Zabra with zabra.ioThreads=N; repeatable
+ *     --apache-cores N                  gives Apache the thread pools of a machine with N cores
  *     --out FILE                        also writes the table, as Markdown
  *   npm run bench -- --guard            the quick workloads, shorter; fails if a ratio dropped
  *     --keep                            stores this run's ratios as the baseline instead
@@ -26,17 +29,17 @@ import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ROOT as CHECKOUT } from '../test/integration/process/server-process.ts';
-import { type Conditions, makeTls, slowSyncs } from './conditions.ts';
+import { apacheCores, type Conditions, ioThreads, makeTls, slowSyncs } from './conditions.ts';
 import { Distance } from './distance.ts';
 import { EtcdSide, etcdVersion } from './etcd-side.ts';
 import { median, numberOf } from './figures.ts';
 import { type Ratios, verdictsOf } from './guard.ts';
 import { LimitProcesses } from './limit-process.ts';
 import { APACHE, peerOf } from './peer.ts';
-import { type BenchShape, FULL_SHAPES, QUICK_SHAPES } from './shapes.ts';
+import { type BenchShape, CEILING_SHAPES, FULL_SHAPES, QUICK_SHAPES } from './shapes.ts';
 import { Side, type Slice } from './side.ts';
 
-type SideName = 'zabra' | 'apache' | 'limit' | 'etcd' | 'release';
+type SideName = 'zabra' | `ioThreads=${number}` | 'apache' | 'limit' | 'etcd' | 'release';
 
 /** Each system's results for one workload. `limit.ts` does not run read workloads. */
 interface Comparison {
@@ -47,6 +50,7 @@ interface Comparison {
 const { values } = parseArgs({
   options: {
     quick: { type: 'boolean', default: false },
+    ceiling: { type: 'boolean', default: false },
     guard: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
     rounds: { type: 'string' },
@@ -58,6 +62,8 @@ const { values } = parseArgs({
     'sync-ms': { type: 'string', default: '0' },
     'round-trip-ms': { type: 'string', default: '0' },
     tls: { type: 'boolean', default: false },
+    'io-threads': { type: 'string', multiple: true, default: [] },
+    'apache-cores': { type: 'string', default: '0' },
     out: { type: 'string' },
   },
 });
@@ -73,11 +79,21 @@ const sliceSeconds = numberOf('--seconds', values.seconds ?? (isGuard ? '1.5' : 
 const warmUpSeconds = numberOf('--warm-up', values['warm-up'] ?? (isGuard ? '6' : '8'), 0);
 const syncMs = numberOf('--sync-ms', values['sync-ms'], 0);
 const roundTripMs = numberOf('--round-trip-ms', values['round-trip-ms'], 0);
+const threadCounts = new Map<SideName, number>(
+  values['io-threads'].map((text) => {
+    const count = numberOf('--io-threads', text, 1);
+    return [`ioThreads=${count}`, count];
+  }),
+);
+const coreCount = numberOf('--apache-cores', values['apache-cores'], 0);
 const directory = mkdtempSync(join(tmpdir(), 'zabra-bench-'));
 process.on('exit', () => rmSync(directory, { recursive: true }));
 const conditions: Conditions = {
-  environment: syncMs > 0 ? slowSyncs(directory, syncMs) : {},
-  tls: values.tls ? makeTls(directory) : null,
+  environment: {
+    ...(syncMs > 0 ? slowSyncs(directory, syncMs) : {}),
+    ...(coreCount > 0 ? apacheCores(coreCount) : {}),
+  },
+  tls: makeTls(directory),
   distance: roundTripMs > 0 ? new Distance(directory, roundTripMs) : null,
 };
 /** etcd makes its system calls directly, so a preloaded library cannot slow down its syncs. */
@@ -85,19 +101,32 @@ const hasEtcd = peer.kind === APACHE && roundTripMs > 0 && syncMs === 0 && !valu
 const etcd = hasEtcd ? etcdVersion() : null;
 const KEPT = join(CHECKOUT, 'bench/ratios.json');
 
-function sidesOf({ payloadBytes, connections }: BenchShape): SideName[] {
-  if (peer.kind !== APACHE) return ['zabra', 'release'];
-  const names: SideName[] = ['zabra', 'apache'];
+function usesTls({ isTls }: BenchShape): boolean {
+  return values.tls || isTls === true;
+}
+
+function sidesOf(shape: BenchShape): SideName[] {
+  const { payloadBytes, connections, wanted } = shape;
+  const names: SideName[] = ['zabra', ...threadCounts.keys()];
+  if (peer.kind !== APACHE) return [...names, 'release'];
+  names.push('apache');
   // `limit.ts` has neither TLS nor distance. The guard omits it, as that ratio depends on the disk.
-  if (payloadBytes > 0 && !isGuard && !values.tls && roundTripMs === 0) names.push('limit');
+  const hasLimit = wanted.apache !== undefined && !isGuard && !usesTls(shape) && roundTripMs === 0;
+  if (payloadBytes > 0 && hasLimit) names.push('limit');
   if (payloadBytes > 0 && connections === 1 && etcd !== null) names.push('etcd');
   return names;
 }
 
-async function startSide(name: SideName, servers: number): Promise<Side | EtcdSide> {
+async function startSide(name: SideName, shape: BenchShape): Promise<Side | EtcdSide> {
+  const { servers } = shape;
   if (name === 'etcd') return await EtcdSide.start(conditions.distance as Distance);
   if (name === 'limit') return Side.of(await LimitProcesses.start(servers, conditions.environment));
-  return await Side.start(name === 'zabra' ? name : peer.kind, servers, conditions);
+  const threadCount = threadCounts.get(name) ?? 0;
+  return await Side.start(name === 'zabra' || threadCount > 0 ? 'zabra' : peer.kind, servers, {
+    ...conditions,
+    environment: { ...conditions.environment, ...(threadCount > 0 && ioThreads(threadCount)) },
+    tls: usesTls(shape) ? conditions.tls : null,
+  });
 }
 
 /** Measures `count` more slices of each system, alternating between the systems. */
@@ -111,7 +140,7 @@ async function measure(
     taken,
     side: sides.get(name) as Side | EtcdSide,
   }));
-  for (const { side } of pairs) await side.connect(shape.connections);
+  for (const { side } of pairs) await side.connect(shape.connections, shape.shape);
   for (let round = -Math.ceil(warmUpSeconds / sliceSeconds); round < count; round++) {
     for (const { side, taken } of pairs) {
       const slice = await side.run(shape, sliceSeconds * 1000);
@@ -123,12 +152,13 @@ async function measure(
 
 /** Measures the comparisons on newly started servers. */
 async function measureAll(comparisons: readonly Comparison[], count: number): Promise<void> {
-  for (const servers of new Set(comparisons.map(({ shape }) => shape.servers))) {
+  const setupOf = ({ shape }: Comparison): string => `${shape.servers} ${usesTls(shape)}`;
+  for (const setup of new Set(comparisons.map(setupOf))) {
     const sides = new Map<SideName, Side | EtcdSide>();
-    const due = comparisons.filter(({ shape }) => shape.servers === servers);
+    const due = comparisons.filter((one) => setupOf(one) === setup);
     try {
       for (const name of new Set(due.flatMap(({ slices }) => [...slices.keys()]))) {
-        sides.set(name, await startSide(name, servers));
+        sides.set(name, await startSide(name, (due[0] as Comparison).shape));
       }
       for (const comparison of due) await measure(comparison, sides, count);
     } finally {
@@ -153,6 +183,8 @@ const HEADS = [
   'p50 ms',
   'p99 ms',
   'CPU µs per operation',
+  'busiest thread',
+  'main thread',
   'disk MB/s',
 ];
 
@@ -173,6 +205,8 @@ function tableOf(comparisons: readonly Comparison[]): string {
         middle('p50Ms').toFixed(2),
         middle('p99Ms').toFixed(2),
         middle('processorUs').toFixed(1),
+        name === 'etcd' ? '' : middle('busiestUs').toFixed(1),
+        name === 'apache' || name === 'etcd' ? '' : middle('mainUs').toFixed(1),
         shape.payloadBytes > 0 ? middle('diskMbPerSecond').toFixed(1) : '',
       ]);
     }
@@ -210,8 +244,9 @@ async function main(): Promise<void> {
     cwd: CHECKOUT,
     stdio: 'inherit',
   });
-  const shapes = (values.quick || isGuard ? QUICK_SHAPES : FULL_SHAPES).filter(
-    ({ name, servers }) => new RegExp(values.only).test(`${name}, servers: ${servers}`),
+  const longer = values.ceiling ? CEILING_SHAPES : FULL_SHAPES;
+  const shapes = (values.quick || isGuard ? QUICK_SHAPES : longer).filter(({ name, servers }) =>
+    new RegExp(values.only).test(`${name}, servers: ${servers}`),
   );
   if (shapes.length === 0) throw new Error(`No workload matches --only "${values.only}"`);
   const comparisons = shapes.map((shape) => ({
@@ -227,6 +262,7 @@ async function main(): Promise<void> {
     `medians of ${starts * count} alternating slices of ${sliceSeconds} s. ` +
     `Server starts: ${starts}, with ${warmUpSeconds} s of warm-up each. ` +
     `Delay of each sync: ${syncMs} ms. TLS: ${values.tls ? 'on' : 'off'}. ` +
+    `Cores for Apache's pools: ${coreCount || 'all'}. ` +
     `Added round trip between members: ${roundTripMs} ms. etcd: ${etcd ?? 'not measured'}.\n`;
   const text = `${about}\n${tableOf(comparisons)}`;
   process.stdout.write(text);

@@ -1,6 +1,6 @@
 /** The resource usage of processes since they started, as Linux reports it; NaN if unavailable. */
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 
 const MICROSECONDS_PER_TICK = 10_000;
 
@@ -18,6 +18,41 @@ export function usageOf(pids: readonly number[]): Usage {
     writtenBytes: sum((pid) => diskBytes(pid, 'write_bytes')),
     readBytes: sum((pid) => diskBytes(pid, 'read_bytes')),
   };
+}
+
+/** The threads of a JVM that compile or collect garbage. More cores would spread their work. */
+const JVM_SERVICE = /^(?:C[12] Compiler|GC Thread|G1 |VM )/;
+
+export interface ThreadUsage {
+  readonly isMain: boolean;
+  readonly isJvmService: boolean;
+  readonly processorUs: number;
+}
+
+/** The CPU time of each thread, by its ID, from the scheduler's nanosecond counters. */
+export function threadUsageOf(pids: readonly number[]): Map<string, ThreadUsage> {
+  const threads = new Map<string, ThreadUsage>();
+  for (const pid of pids) {
+    const directory = `/proc/${pid}/task`;
+    for (const id of existsSync(directory) ? readdirSync(directory) : []) {
+      threads.set(id, {
+        isMain: id === String(pid),
+        isJvmService: JVM_SERVICE.test(textOf(`${directory}/${id}/comm`)),
+        processorUs: Number(textOf(`${directory}/${id}/schedstat`).split(' ')[0]) / 1000,
+      });
+    }
+  }
+  return threads;
+}
+
+/** What each thread has used since `before`. */
+export function threadUsageSince(
+  before: ReadonlyMap<string, ThreadUsage>,
+  pids: readonly number[],
+): ThreadUsage[] {
+  return [...threadUsageOf(pids)].map(([id, usage]) => {
+    return { ...usage, processorUs: usage.processorUs - (before.get(id)?.processorUs ?? 0) };
+  });
 }
 
 /** Returns user plus kernel CPU time: fields 14 and 15 of proc_pid_stat(5). */

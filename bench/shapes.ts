@@ -3,7 +3,10 @@
  */
 
 import { type JuteWriter, OPEN_ACL_UNSAFE, OpCode, writeAclVector } from '@zabra/protocol';
+import type { Crowd, Target } from './crowd.ts';
 import type { Shape } from './load-connection.ts';
+import { ReconnectStorm } from './reconnect-storm.ts';
+import { WatchFanOut } from './watch-fan-out.ts';
 
 export interface BenchShape {
   readonly name: string;
@@ -12,8 +15,11 @@ export interface BenchShape {
   /** Bytes of data that one operation writes; 0 for reads. */
   readonly payloadBytes: number;
   /** The minimum target ratio of Zabra's throughput to each other system's. */
-  readonly wanted: { readonly apache: number; readonly limit?: number };
-  readonly shape: Shape;
+  readonly wanted: { readonly apache?: number; readonly limit?: number };
+  /** The workload uses TLS even without `--tls`. */
+  readonly isTls?: true;
+  /** The requests of each connection, or a function that connects clients that work together. */
+  readonly shape: Shape | ((target: Target, connections: number) => Promise<Crowd>);
 }
 
 export const KEYS = 1000;
@@ -41,6 +47,23 @@ function createSequential(w: JuteWriter, _n: number): void {
   w.bytes(SMALL);
   writeAclVector(w, OPEN_ACL_UNSAFE);
   w.int(2);
+}
+
+const MULTI_PARTS = 8;
+
+function multi(w: JuteWriter, n: number): void {
+  const header = (type: number, isDone: boolean): void => {
+    w.int(type);
+    w.bool(isDone);
+    w.int(-1);
+  };
+  for (let part = 0; part < MULTI_PARTS; part++) {
+    header(OpCode.setData, false);
+    w.string(PATHS[(n * MULTI_PARTS + part) % KEYS] as string);
+    w.bytes(SMALL);
+    w.int(-1);
+  }
+  header(-1, true);
 }
 
 /** Encodes the setup requests of a run, which create the root and then the keys. */
@@ -84,9 +107,49 @@ export const QUICK_SHAPES: readonly BenchShape[] = [
   { ...WRITERS, servers: 3 },
 ];
 
+const ALONE = { servers: 1, wanted: {} } as const;
+const THREE = { servers: 3, wanted: {} } as const;
+
+/** The loads of applications, whose clients mostly wait for each reply. */
+const APPLICATION_SHAPES: readonly BenchShape[] = [
+  { name: 'reads 200 x 1, 1 KiB', ...ALONE, ...reads(200, 1) },
+  { name: 'writes 200 x 1, 1 KiB', ...ALONE, ...writes(200, 1) },
+  {
+    name: 'watch fan-out to 1,000',
+    ...ALONE,
+    connections: 1000,
+    payloadBytes: 0,
+    shape: (target, count) => WatchFanOut.connect(target, count, pathOf(0), KIB),
+  },
+  { name: 'reads 200 x 1, 1 KiB, TLS', ...ALONE, isTls: true, ...reads(200, 1) },
+  { name: 'writes 200 x 1, 1 KiB, TLS', ...ALONE, isTls: true, ...writes(200, 1) },
+  {
+    name: 'multis 60 x 1, 8 x 100 B',
+    ...THREE,
+    connections: 60,
+    payloadBytes: MULTI_PARTS * SMALL.length,
+    shape: { opcode: OpCode.multi, writeBody: multi, outstanding: 1 },
+  },
+  {
+    name: 'storm of 2,000 reconnections, TLS',
+    ...THREE,
+    isTls: true,
+    connections: 2000,
+    payloadBytes: 0,
+    shape: (target, count) => ReconnectStorm.connect(target, count, pathOf(0)),
+  },
+];
+
+/** The workloads of `--ceiling`. */
+export const CEILING_SHAPES: readonly BenchShape[] = [
+  { ...WRITES, ...THREE },
+  ...APPLICATION_SHAPES,
+];
+
 export const FULL_SHAPES: readonly BenchShape[] = [
   ...QUICK_SHAPES,
   { name: 'creates 12 x 50, 100 B', servers: 3, wanted: { apache: 4 }, ...creates(12, 50) },
   { name: 'reads 60 x 1, 1 KiB', servers: 3, wanted: { apache: 2 }, ...reads(60, 1) },
   { name: 'writes 1 x 1, 1 KiB', servers: 3, wanted: { apache: 1.4 }, ...writes(1, 1) },
+  ...APPLICATION_SHAPES,
 ];

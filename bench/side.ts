@@ -11,9 +11,10 @@ import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { TestEnsemble } from '../test/integration/process/ensemble.ts';
 import type { ServerKind, ServerProcess } from '../test/integration/process/server-process.ts';
 import { PLAIN } from './conditions.ts';
+import type { Crowd, Work } from './crowd.ts';
 import { median, quantile } from './figures.ts';
-import { LoadConnection } from './load-connection.ts';
-import { usageOf } from './process-usage.ts';
+import { LoadConnection, type Shape } from './load-connection.ts';
+import { threadUsageOf, threadUsageSince, type ThreadUsage, usageOf } from './process-usage.ts';
 import { type BenchShape, createKey, KEYS } from './shapes.ts';
 
 export interface Slice {
@@ -24,6 +25,10 @@ export interface Slice {
   readonly p99Ms: number;
   /** Total CPU time of all servers, per operation. */
   readonly processorUs: number;
+  /** The CPU time per operation of the busiest thread of any server, without the JVM's own. */
+  readonly busiestUs: number;
+  /** Likewise for the busiest main thread, which is meaningful only for Node. */
+  readonly mainUs: number;
   /** Total disk write rate of all servers; 0 for read workloads. */
   readonly diskMbPerSecond: number;
 }
@@ -37,6 +42,7 @@ export interface Servers {
 export class Side<Ensemble extends Servers = Servers> {
   readonly ensemble: Ensemble;
   #connections: LoadConnection[] = [];
+  #crowd: Crowd | null = null;
   #secure: { readonly ports: readonly number[]; readonly ca: string } | null = null;
 
   private constructor(ensemble: Ensemble) {
@@ -81,11 +87,17 @@ export class Side<Ensemble extends Servers = Servers> {
     return new Side(ensemble);
   }
 
-  async connect(count: number): Promise<void> {
-    const ports = this.#secure?.ports ?? this.ensemble.servers.map(({ clientPort }) => clientPort);
+  async connect(count: number, shape?: BenchShape['shape']): Promise<void> {
+    const plainPorts = this.ensemble.servers.map(({ clientPort }) => clientPort);
+    const { ports = plainPorts, ca } = this.#secure ?? {};
+    if (typeof shape === 'function') {
+      const target = { port: ports.at(-1) as number, plainPort: plainPorts.at(-1) as number, ca };
+      this.#crowd = await shape(target, count);
+      return;
+    }
     for (let index = 0; index < count; index++) {
       const connection = new LoadConnection();
-      await connection.open(ports[index % ports.length] as number, this.#secure?.ca);
+      await connection.open(ports[index % ports.length] as number, ca);
       this.#connections.push(connection);
     }
   }
@@ -93,37 +105,52 @@ export class Side<Ensemble extends Servers = Servers> {
   disconnect(): void {
     for (const connection of this.#connections) connection.close();
     this.#connections = [];
+    this.#crowd?.close();
+    this.#crowd = null;
   }
 
   async run(
-    shape: Pick<BenchShape, 'name' | 'shape' | 'payloadBytes'>,
+    { name, shape, payloadBytes }: Pick<BenchShape, 'name' | 'shape' | 'payloadBytes'>,
     ms: number,
   ): Promise<Slice> {
     const connections = this.#connections;
     const pids = this.ensemble.servers.map(({ pid }) => pid);
     for (const connection of connections) connection.take();
-    const before = usageOf(pids);
+    const [before, threadsBefore] = [usageOf(pids), threadUsageOf(pids)];
     const startMs = performance.now();
-    for (const connection of connections) connection.start(shape.shape);
-    await sleep(ms);
-    const taken = connections.map((connection) => connection.take());
+    const { replies, errors, latencies } = await (typeof shape === 'function'
+      ? (this.#crowd as Crowd).run(ms)
+      : this.#send(shape, ms));
     const elapsed = (performance.now() - startMs) / 1000;
-    const after = usageOf(pids);
+    const [after, threads] = [usageOf(pids), threadUsageSince(threadsBefore, pids)];
     await Promise.all(connections.map((connection) => connection.drain()));
-    const errors = taken.reduce((sum, { errors: e }) => sum + e, 0);
-    if (errors > 0) throw new Error(`${errors} requests of "${shape.name}" failed`);
-    const latencies = taken.flatMap(({ latencies: l }) => l);
-    const replies = taken.reduce((sum, { replies: r }) => sum + r, 0);
+    if (errors > 0) throw new Error(`${errors} requests of "${name}" failed`);
+    const busiestUs = (counts: (thread: ThreadUsage) => boolean): number =>
+      Math.max(...threads.filter(counts).map(({ processorUs }) => processorUs)) / replies;
     // If the OS does not count written bytes, use the payload that each server received.
-    const payloadBytes = replies * shape.payloadBytes * pids.length;
-    const writtenBytes = after.writtenBytes - before.writtenBytes || payloadBytes;
+    const receivedBytes = replies * payloadBytes * pids.length;
+    const writtenBytes = after.writtenBytes - before.writtenBytes || receivedBytes;
     return {
       count: replies + connections.reduce((sum, connection) => sum + connection.take().replies, 0),
       perSecond: replies / elapsed,
       p50Ms: median(latencies),
       p99Ms: quantile(latencies, 0.99),
       processorUs: (after.processorUs - before.processorUs) / replies,
-      diskMbPerSecond: shape.payloadBytes > 0 ? writtenBytes / elapsed / 1e6 : 0,
+      busiestUs: busiestUs(({ isJvmService }) => !isJvmService),
+      mainUs: busiestUs(({ isMain }) => isMain),
+      diskMbPerSecond: payloadBytes > 0 ? writtenBytes / elapsed / 1e6 : 0,
+    };
+  }
+
+  /** The connections are still sending when this returns. */
+  async #send(shape: Shape, ms: number): Promise<Work> {
+    for (const connection of this.#connections) connection.start(shape);
+    await sleep(ms);
+    const taken = this.#connections.map((connection) => connection.take());
+    return {
+      replies: taken.reduce((sum, { replies }) => sum + replies, 0),
+      errors: taken.reduce((sum, { errors }) => sum + errors, 0),
+      latencies: taken.flatMap(({ latencies }) => latencies),
     };
   }
 }
