@@ -99,6 +99,8 @@ describe('I/O threads, output', () => {
     const world = await listen();
     const [[stalled, heavy], [prompt, light]] = [await connect(world), await connect(world)];
     stalled.pause().on('error', () => {});
+    // The threads of earlier tests were stopped before they had reported every close.
+    kernelMemory.queuedBytes = 0;
     await inTurn(world, () => world.machine.write(heavy, 'x'.repeat(32 * MIB)));
     await world.machine.until(() => (heavy.kernelOutputBytes ?? 0) > 0);
     assert.ok(heavy.unsentBytes >= 32 * MIB, 'the buffer is held until its last byte has left');
