@@ -50,6 +50,7 @@ export class SimEnsemble {
     this.checkers.ledger.model.messageBytesMax = plan.settings.juteMaxBufferBytes ?? Infinity;
     this.checkers.durability.hasUndeclared = plan.undeclared.length > 0;
     this.checkers.clientWire.undeclared = plan.undeclared;
+    this.checkers.hasIoThreads = plan.hasIoThreads;
     this.#undeclared = plan.undeclared;
     this.#keepsNoClients = plan.settings.keepClientsMs === 0;
     this.#trace = trace;

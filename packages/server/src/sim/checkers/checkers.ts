@@ -41,6 +41,8 @@ export class Checkers {
   #divergedSid = 0;
   /** How many times a server has decided an election. */
   electionCount = 0;
+  /** An I/O thread may send a reply after the turn that wrote it, when the leader is gone. */
+  hasIoThreads = false;
 
   /** `firstText`: the configuration that the run begins with. */
   constructor(firstText: string, localSessions: Ledger['localSessions']) {
@@ -102,7 +104,7 @@ export class Checkers {
   onSent(from: Endpoint, sidOf: (host: string) => number, bytes: Uint8Array): void {
     const { port } = from.connection.acceptor;
     if (from === from.connection.acceptor && CLIENT_PORTS.some((one) => one === port)) {
-      this.#leaderless.onSentToClient(sidOf(from.host), bytes);
+      if (!this.hasIoThreads) this.#leaderless.onSentToClient(sidOf(from.host), bytes);
       this.clientWire.onSent(from, sidOf(from.host), bytes);
     }
     // Traffic to and from non-members is not checked.

@@ -34,6 +34,7 @@ const EXPIRY_SLACK_MS = 1200;
 const TIMEOUT_TICKS = [2, 3, 5, 8, 12, 20];
 /** The mean interval between the requests of a client that is not idle. */
 const WORK_US = 700_000;
+const IDLE_WORK_US = 30_000_000;
 
 export class Stage {
   readonly plan: Plan;
@@ -127,7 +128,7 @@ export class Stage {
   }
 
   /** Starts the servers. Each gets a busy and an idle client, and some get a pinger. */
-  open(workUs = WORK_US): void {
+  open(isIdle = false): void {
     const { prng, plan } = this;
     const world = this.#world;
     this.recover();
@@ -136,7 +137,9 @@ export class Stage {
       for (const isBusy of [true, false]) {
         const resident = new Resident(world, this.residents.length + 1, sid, drawTimeoutMs());
         this.residents.push(resident);
-        if (isBusy) resident.work(workUs);
+        if (isBusy) resident.work(isIdle ? IDLE_WORK_US : WORK_US);
+        // A member without any transaction would rejoin by a snapshot, and lose its clients.
+        if (isBusy && isIdle) resident.work(WORK_US / 20, this.clock.nowUs + WORK_US / 2);
       }
       if (!prng.chance(1, 2)) continue;
       const timeoutMs = plan.tickTimeMs * prng.pick([2, 3]);

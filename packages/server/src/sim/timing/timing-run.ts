@@ -16,7 +16,6 @@ import { drawTimingPlan } from './timing-plan.ts';
 const EPISODE_COUNT = 2;
 /** In some runs, requests are so rare that most faults find the members asleep. */
 const IDLE_ONE_IN = 4;
-const IDLE_WORK_US = 30_000_000;
 /** The episodes from which a run draws; the more important ones are listed several times. */
 const DRAWN: readonly EpisodeName[] = [
   'stall',
@@ -54,7 +53,7 @@ export function simulateTiming(seed: number, listener: TraceListener | null): Ti
   const counts = Object.fromEntries(DRAWN.map((name) => [name, 0])) as Record<EpisodeName, number>;
   counts.stalledThread = 0;
   const failure = failureOf(() => {
-    stage.open(seed % IDLE_ONE_IN === 0 ? IDLE_WORK_US : undefined);
+    stage.open(seed % IDLE_ONE_IN === 0);
     for (let count = 0; count < EPISODE_COUNT; count++) {
       const name = prng.pick(DRAWN);
       counts[name]++;
