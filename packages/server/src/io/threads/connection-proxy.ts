@@ -34,6 +34,7 @@ export class ConnectionProxy implements Carrier {
   #ending = 0;
   #isClosed = false;
   #sendByMs: number = Number.POSITIVE_INFINITY;
+  #sendByWallMs: number = Number.POSITIVE_INFINITY;
   /** The input for which the thread has not received credit. */
   #owedBytes = 0;
   /** The output for which the thread has not given credit. */
@@ -87,6 +88,7 @@ export class ConnectionProxy implements Carrier {
     }
     if (output.isWithheld !== true) {
       this.#sendByMs = output.sendByMs ?? Number.POSITIVE_INFINITY;
+      this.#sendByWallMs = output.sendByWallMs ?? Number.POSITIVE_INFINITY;
       const hasOutput = output.bytes.position > 0 && this.#ending === 0;
       if (output.closeAfterFlush) this.#ending ||= Flag.CLOSE;
       if (hasOutput && this.#take()) return;
@@ -212,6 +214,7 @@ export class ConnectionProxy implements Carrier {
     record.id = this.#id;
     record.count = this.#owedBytes;
     record.value = this.#sendByMs;
+    record.wallMs = this.#sendByWallMs;
     this.#owedBytes = 0;
     this.#passedBytes += length;
   }

@@ -145,21 +145,25 @@ describe('I/O threads, output', () => {
 });
 
 describe('I/O threads, leases', () => {
-  for (const outcome of ['renewed', 'lost']) {
-    it(`holds output whose lease has ended in the ring, until it is ${outcome}`, async () => {
+  for (const [field, read, outcome] of [
+    ['sendByMs', systemClock.nowMs, 'renewed'],
+    ['sendByMs', systemClock.nowMs, 'lost'],
+    ['sendByWallMs', systemClock.wallMs, 'renewed'],
+  ] as const) {
+    it(`holds output whose ${field} has passed, until the lease is ${outcome}`, async () => {
       const world = await listen();
       const { machine } = world;
       const [socket, output] = await connect(world);
       const text = readToEnd(socket);
       await inTurn(world, () => {
-        Object.assign(output, { sendByMs: systemClock.nowMs(), closeAfterFlush: true });
+        Object.assign(output, { [field]: read(), closeAfterFlush: true });
         machine.write(output, 'late');
       });
       // The thread asks for a later time.
       await machine.until(() => output.touched);
       assert.equal(socket.bytesRead, 0);
       await inTurn(world, () => {
-        Object.assign(output, outcome === 'lost' ? { destroy: true } : { sendByMs: Infinity });
+        Object.assign(output, outcome === 'lost' ? { destroy: true } : { [field]: Infinity });
         machine.ready.touch(output);
       });
       assert.equal(await text, outcome === 'lost' ? '' : 'late');

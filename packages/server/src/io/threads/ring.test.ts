@@ -31,7 +31,7 @@ it('carries records of any length, in order, many times around', async () => {
       await nextIteration();
     }
     const record = { kind: prng.below(32), id, count: -1 - id, value: id % 9 ? id / 3 : Infinity };
-    Object.assign(writer.record, record);
+    Object.assign(writer.record, record, { wallMs: id * 1e9 });
     writer.write(source, start, start + length);
     written.push({ ...writer.record, payload: source.slice(start, start + length) });
   }

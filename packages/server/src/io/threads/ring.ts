@@ -3,7 +3,7 @@
  * object on the same memory. Records become visible, and wake the reader, when the writer publishes
  * them, so a whole turn costs one notification.
  *
- *   record = int32 kind, int32 id, int32 count, int32 length, float64 value, payload, padding
+ *   record = int32 kind, id, count, length; float64 value, wallMs; payload; padding
  *
  * Records start at multiples of eight, because V8 copies unaligned shared memory byte by byte.
  */
@@ -15,7 +15,7 @@ import { copyInto, EMPTY_BYTES } from '@zabra/protocol';
 /** Holds a turn's replies to some hundreds of clients. A power of two. */
 export const RING_BYTES = 512 * 1024;
 const MASK = RING_BYTES - 1;
-const HEADER_BYTES = 24;
+const HEADER_BYTES = 32;
 /** Indexes of the totals of published and of read bytes, in separate cache lines. They wrap. */
 const PUBLISHED = RING_BYTES / 4;
 const READ = PUBLISHED + 16;
@@ -25,6 +25,7 @@ export interface RingRecord {
   id: number;
   count: number;
   value: number;
+  wallMs: number;
 }
 
 /** The record and its payload are valid only during the call. */
@@ -40,7 +41,7 @@ function sizeOf(payloadBytes: number): number {
 
 export class RingWriter {
   /** The fields of the next record. */
-  readonly record: RingRecord = { kind: 0, id: 0, count: 0, value: 0 };
+  readonly record: RingRecord = { kind: 0, id: 0, count: 0, value: 0, wallMs: 0 };
   readonly #bytes: Uint8Array;
   readonly #ints: Int32Array;
   readonly #floats: Float64Array;
@@ -63,7 +64,7 @@ export class RingWriter {
 
   /** Appends `record` with this payload, which must fit. */
   write(buffer: Uint8Array = EMPTY_BYTES, start = 0, end = buffer.length): void {
-    const { kind, id, count, value } = this.record;
+    const { kind, id, count, value, wallMs } = this.record;
     const ints = this.#ints;
     const at = this.#written;
     ints[(at & MASK) >> 2] = kind;
@@ -71,6 +72,7 @@ export class RingWriter {
     ints[((at + 8) & MASK) >> 2] = count;
     ints[((at + 12) & MASK) >> 2] = end - start;
     this.#floats[((at + 16) & MASK) >> 3] = value;
+    this.#floats[((at + 24) & MASK) >> 3] = wallMs;
     const position = (at + HEADER_BYTES) & MASK;
     const wrap = Math.min(end, start + RING_BYTES - position);
     copyInto(this.#bytes, position, buffer, start, wrap);
@@ -108,7 +110,7 @@ export class RingReader {
   readonly #bytes = new Uint8Array(RING_BYTES);
   readonly #ints = new Int32Array(this.#bytes.buffer);
   readonly #floats = new Float64Array(this.#bytes.buffer);
-  readonly #record: RingRecord = { kind: 0, id: 0, count: 0, value: 0 };
+  readonly #record: RingRecord = { kind: 0, id: 0, count: 0, value: 0, wallMs: 0 };
   #read = 0;
 
   constructor(memory: SharedArrayBuffer) {
@@ -151,6 +153,7 @@ export class RingReader {
       record.id = ints[index + 1] as number;
       record.count = ints[index + 2] as number;
       record.value = this.#floats[(at >> 3) + 2] as number;
+      record.wallMs = this.#floats[(at >> 3) + 3] as number;
       onRecord(record, this.#bytes, at + HEADER_BYTES, at + HEADER_BYTES + payloadBytes);
       at += sizeOf(payloadBytes);
     }

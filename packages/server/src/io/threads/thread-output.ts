@@ -32,6 +32,7 @@ export class ThreadOutput implements Output {
   /** The main thread has been asked for a later `sendByMs`. */
   isOverdue = false;
   sendByMs: number = Number.POSITIVE_INFINITY;
+  sendByWallMs: number = Number.POSITIVE_INFINITY;
   /** The input for which the main thread has not given credit. */
   #passedBytes = 0;
   #isPaused = false;
@@ -44,19 +45,22 @@ export class ThreadOutput implements Output {
 
   /** `Connection` reads this just before it writes, so the lease holds even after a stall. */
   get isWithheld(): boolean {
-    return this.bytes.position > 0 && systemClock.nowMs() >= this.sendByMs;
+    if (this.bytes.position === 0) return false;
+    return systemClock.nowMs() >= this.sendByMs || systemClock.wallMs() >= this.sendByWallMs;
   }
 
   onKernelBytes(): void {
     this.#onKernelBytes(this);
   }
 
-  onRecord({ kind, count, value }: RingRecord, buffer: Uint8Array, start: number, end: number) {
+  onRecord(record: RingRecord, buffer: Uint8Array, start: number, end: number): void {
+    const { kind, count, value, wallMs } = record;
     this.bytes.raw(buffer, start, end);
     this.owedBytes += end - start;
     // A lease that has not been renewed is no answer, and asking again would be a busy loop.
-    if (value > this.sendByMs) this.isOverdue = false;
+    if (value > this.sendByMs || wallMs > this.sendByWallMs) this.isOverdue = false;
     this.sendByMs = value;
+    this.sendByWallMs = wallMs;
     this.closeAfterFlush ||= (kind & Flag.CLOSE) !== 0;
     this.closesAfterPeer ||= (kind & Flag.CLOSE_AFTER_PEER) !== 0;
     this.destroy ||= (kind & Flag.DESTROY) !== 0;

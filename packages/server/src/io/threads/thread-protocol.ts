@@ -18,7 +18,7 @@ export const OUTPUT_WINDOW_BYTES = 256 * 1024;
 
 /**
  * The bits of the `kind` of a record to the thread. Its payload is output, `count` is credit for
- * input, and `value` is `Output.sendByMs`.
+ * input, and `value` and `wallMs` are `Output.sendByMs` and `sendByWallMs`.
  */
 export const Flag = {
   PAUSE: 1,

@@ -51,6 +51,8 @@ export interface Output {
    * the socket before then holds them, and touches the output to get a later time.
    */
   readonly sendByMs?: number;
+  /** The same time on the wall clock, which keeps running while the host is suspended. */
+  readonly sendByWallMs?: number;
   /** Close the connection once everything written so far has been sent. */
   closeAfterFlush: boolean;
   /** A final response is being written, so the connection stays open if the peer half-closes it. */

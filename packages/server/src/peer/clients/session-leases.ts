@@ -22,7 +22,10 @@ import type { ClientConnection, ClientSession } from './client-connection.ts';
 import type { ClientConnections } from './client-connections.ts';
 import type { LocalSessions } from './local-sessions.ts';
 
-type Server = Pick<ServerContext, 'exactNowMs' | 'log' | 'nowMs' | 'pace' | 'ready' | 'state' | 'wallMs'>;
+type Server = Pick<
+  ServerContext,
+  'exactNowMs' | 'log' | 'nowMs' | 'pace' | 'ready' | 'state' | 'wallMs'
+>;
 
 /** Takes the time that a session has left into the next report to the leader. */
 export interface SessionReporter {

@@ -89,7 +89,7 @@ const EDITS: readonly Omit<Mutation, 'seeds' | 'hasTiming'>[] = [
   {
     rule: 'An I/O thread sends no reply whose lease has ended in its ring',
     file: 'sim/world/sim-io-thread.js',
-    find: 'this.#world.watch.nowMs() >= sendByMs',
+    find: 'held.length > 0 && hasLapsed',
     replace: 'false',
     property: /confirms an expired session/,
   },

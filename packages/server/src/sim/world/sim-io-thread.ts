@@ -10,7 +10,7 @@ import { DEAF, type Endpoint, type SimWorld } from './sim-net.ts';
 
 /** The thread has the clock and the pace of its process. */
 interface ThreadWorld extends SimWorld {
-  readonly watch: { nowMs(): number };
+  readonly watch: { nowMs(): number; wallMs(): number };
   readonly pace: () => Readonly<Record<'turnUsMax' | 'pauseOneIn' | 'pauseUsMax', number>>;
 }
 
@@ -46,7 +46,8 @@ export class SimIoThread {
 
   /** Takes the output and its flags now, and applies them to the socket later. */
   flush(output: Output, endpoint: Endpoint, events: SocketEvents): void {
-    const { destroy, pauseReading, sendByMs = Number.POSITIVE_INFINITY } = output;
+    const { destroy, pauseReading, sendByMs = Infinity, sendByWallMs = Infinity } = output;
+    const { watch } = this.#world;
     const maySend = output.isWithheld !== true && !destroy;
     const bytes = maySend && output.bytes.position > 0 ? takeOutput(output) : null;
     const closes = maySend && output.closeAfterFlush;
@@ -55,7 +56,8 @@ export class SimIoThread {
     this.pass(() => {
       if (this.#closed.has(endpoint)) return;
       const held = [...(this.#held.get(endpoint) ?? []), ...(bytes === null ? [] : [bytes])];
-      const isOverdue = held.length > 0 && this.#world.watch.nowMs() >= sendByMs;
+      const hasLapsed = watch.nowMs() >= sendByMs || watch.wallMs() >= sendByWallMs;
+      const isOverdue = held.length > 0 && hasLapsed;
       if (maySend && isOverdue) events.onOverdue();
       const isSent = maySend && !isOverdue;
       for (const chunk of isSent ? held.splice(0) : []) endpoint.send(chunk);
