@@ -34,7 +34,7 @@ export function slowSyncs(directory: string, delayMs: number): Record<string, st
 
 /** Returns the variables with which Apache sizes its thread pools for this many cores. */
 export function apacheCores(count: number): Record<string, string> {
-  return { JAVA_TOOL_OPTIONS: `-XX:ActiveProcessorCount=${count}` };
+  return { ZABRA_APACHE_CORES: String(count) };
 }
 
 export function ioThreads(count: number): Record<string, string> {

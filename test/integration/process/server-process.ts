@@ -59,11 +59,12 @@ export class ServerProcess {
 
   start(): void {
     if (this.#child !== null) throw new Error(`Server on port ${this.clientPort} runs already`);
-    const [command, args] = commandOf(this.kind, this.configFile);
+    const env = withIoThreads(this.kind, { ...process.env, ...this.environment });
+    const [command, args] = commandOf(this.kind, this.configFile, env);
     // Give all kinds the same niceness: Zabra would try to raise its priority from the default.
     const child = spawn('nice', ['-n', '1', ...this.launcher, command, ...args], {
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: withIoThreads(this.kind, { ...process.env, ...this.environment }),
+      env,
     });
     // Write synchronously: callers read the complete log as soon as the process has exited.
     const keep = (chunk: Buffer): void => appendFileSync(this.logFile, chunk);
@@ -128,12 +129,16 @@ function withIoThreads(kind: ServerKind, environment: NodeJS.ProcessEnv): NodeJS
   return { ...environment, SERVER_JVMFLAGS: `-Dzabra.ioThreads=${count} ${flags}` };
 }
 
-function commandOf(kind: ServerKind, configFile: string): [string, string[]] {
+function commandOf(
+  kind: ServerKind,
+  configFile: string,
+  env: NodeJS.ProcessEnv,
+): [string, string[]] {
   if (kind === 'zabra' || isRelease(kind)) {
     return [process.execPath, [programIn(rootOf(kind)), 'server', configFile]];
   }
   const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
-  const options = [...serverJvmOptions(process.env), '-Dzookeeper.admin.enableServer=false'];
+  const options = [...serverJvmOptions(env), '-Dzookeeper.admin.enableServer=false'];
   return ['java', [...options, '-cp', serverClassPathOf(kind), main, configFile]];
 }
 
@@ -144,8 +149,13 @@ function commandOf(kind: ServerKind, configFile: string): [string, string[]] {
 export function serverJvmOptions(environment: NodeJS.ProcessEnv): readonly string[] {
   const isTest = environment['NODE_TEST_CONTEXT'] !== undefined;
   const options = isTest ? [...SHORT_LIVED_JVM, '-Xmx512m'] : PRODUCTION_JVM;
-  const heap = environment['ZABRA_APACHE_HEAP'];
-  return heap === undefined ? options : [...options, `-Xmx${heap}`];
+  const { ZABRA_APACHE_HEAP: heap, ZABRA_APACHE_CORES: cores } = environment;
+  return [
+    ...options,
+    ...(heap === undefined ? [] : [`-Xmx${heap}`]),
+    // The thread pools then have the sizes that they have on such a machine.
+    ...(cores === undefined ? [] : [`-XX:ActiveProcessorCount=${cores}`]),
+  ];
 }
 
 /** The class path plus the logging backend, which servers need and shells should not have. */
