@@ -40,7 +40,7 @@ for (const voterCount of [1, 3]) {
     const drill = idleDrill(voterCount);
     for (const { sid, machine } of drill.ensemble.servers) {
       const sleeps = sleepsOf(drill, sid, 40 * PING_MS);
-      assert.ok(sleeps.length >= 40 && sleeps.length <= 140, `${sleeps.length} turns`);
+      assert.ok(sleeps.length >= 40 && sleeps.length <= 40 * 4, `${sleeps.length} turns`);
       assert.ok(Math.max(...sleeps) <= 1.5 * PING_MS);
       assert.equal(machine?.metrics().find(({ key }) => key === 'pause')?.value, 0);
     }

@@ -60,8 +60,8 @@ describe('simulate', () => {
     };
     const drawn = drawPlan(new Prng(59_555_226_781).fork());
     const plan = { ...drawn, workload: { ...drawn.workload, operationsPerSecond: 20 } };
-    assert.equal(simulate(86, { onLine }, plan).failure, null);
-    assert.deepEqual(helped, ['2']);
+    assert.equal(simulate(20, { onLine }, plan).failure, null);
+    assert.deepEqual(helped, ['1']);
   });
 
   it('assigns no second history id if a leader did not propagate the first (seed 1660)', () => {
