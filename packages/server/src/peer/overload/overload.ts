@@ -38,6 +38,9 @@ export interface OverloadParts {
   readonly log: pressure.OverloadLog;
 }
 
+/** A transaction that waits for the disk is in the log's buffers, and may be in the backlog. */
+const UNSYNCED_COPIES = 2;
+
 export class Overload {
   readonly ledger: Ledger;
   readonly evictor: Evictor;
@@ -110,7 +113,7 @@ export class Overload {
 
   /** The cap of the transactions that wait for the disk. */
   get unsyncedBytesMax(): number {
-    return Math.max(this.queueBytes, this.ledger.caps.logLoanBytes);
+    return Math.max(this.queueBytes, this.ledger.caps.logLoanBytes / UNSYNCED_COPIES);
   }
 
   /** As the metric shows it. `-Xmx` and `zabra.memory` only make it low. */
@@ -143,7 +146,7 @@ export class Overload {
   measure(): void {
     const { ledger, disk, log } = this;
     const memoryBefore = shown(ledger.level);
-    ledger.unsyncedBytes = this.#txnLog.unsyncedBytes;
+    ledger.unsyncedBytes = this.#txnLog.unsyncedBytes * UNSYNCED_COPIES;
     ledger.measure();
     disk.measure();
     this.#txnLog.marks.onSpace(disk.whyNoSnapshot(0, 'repair') === null);

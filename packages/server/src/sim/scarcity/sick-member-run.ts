@@ -137,7 +137,8 @@ class Ward {
       const syncUs = syncMs * 1000;
       server.setHealth({ ...plan.disk, syncUsMin: syncUs, syncUsMax: syncUs }, plan.pace);
     } else if (kind === 'starved CPU') {
-      server.setHealth(plan.disk, { ...plan.pace, turnUsMax: turnMs * 1000, inputsMax: 8 });
+      // A turn reads all that waits on a socket, so a late turn gets more done.
+      server.setHealth(plan.disk, { ...plan.pace, turnUsMax: turnMs * 1000, inputsMax: 64 });
     } else {
       for (const other of sids) {
         net.throttle(hostOf(other), hostOf(sid), bytesPerSecond);

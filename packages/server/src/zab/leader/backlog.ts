@@ -2,7 +2,8 @@
  * Holds the transactions of the current epoch that some learner has not been sent yet (ADR 52). All
  * learners of a leader, or of an observer master, share one backlog. It always holds the
  * uncommitted proposals. It holds committed ones only up to a limit, and a learner that lags by
- * more reads them from the log files (`learner-feed.ts`).
+ * more reads them from the log files (`learner-feed.ts`). What is not synced yet cannot be read
+ * there, and stays beyond the limit.
  *
  * Invariant: the zxids in `#held` are consecutive, and end at `lastProposed`.
  */
@@ -70,13 +71,14 @@ export class Backlog {
   }
 
   /** Call once per turn. Forgets the commits that all learners know, and those beyond the limit. */
-  trim(learners: Iterable<{ readonly knownZxid: number }>): void {
+  trim(learners: Iterable<{ readonly knownZxid: number }>, syncedZxid: number): void {
     if (this.committedBytes === 0) return;
     const bytesMax = backlogBytesOf(this.#limits);
     let knownZxid = this.lastCommitted;
     for (const learner of learners) knownZxid = Math.min(knownZxid, learner.knownZxid);
     for (let head = this.#held.peek(); head !== undefined; head = this.#held.peek()) {
-      if (head.zxid > knownZxid && this.committedBytes <= bytesMax) break;
+      const isHeld = this.committedBytes <= bytesMax || head.zxid > syncedZxid;
+      if (head.zxid > knownZxid && isHeld) break;
       this.committedBytes -= weightOf(head);
       this.#held.shift();
     }

@@ -145,6 +145,8 @@ export class HandOver {
   /** Call once per turn, after the turn's commits. */
   tick(): void {
     if (this.#stage !== 'preparing' && this.#stage !== 'draining') return;
+    // The time for which this process did not run says nothing about the successor.
+    this.#untilMs += this.#host.pace.lagMs;
     const isAlone = this.#successorSid === this.#host.sid || this.#successorSid === NOBODY;
     const successor = isAlone ? null : this.#handlerOf(this.#successorSid);
     if (!isAlone && successor === null) {

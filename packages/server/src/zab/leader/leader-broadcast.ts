@@ -222,7 +222,7 @@ export class LeaderBroadcast {
   tick(): void {
     const { handlers } = this.#owner;
     if (this.#proposals.count > 0) this.#commitReady();
-    this.backlog.trim(handlers.values());
+    this.backlog.trim(handlers.values(), this.#host.storage.syncedZxid);
     const { lastCommitted } = this.#proposals;
     const synced = Math.min(this.#proposals.ackedBy(this.#host.sid), this.#reconfigZxid - 1);
     if (synced <= lastCommitted || this.#isRetired) return;

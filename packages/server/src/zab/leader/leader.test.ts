@@ -271,6 +271,7 @@ test('learners that are late are closed', () => {
   const mute = fixture.connect();
   const half = fixture.join(9, z(1, 0));
   fixture.propose();
+  fixture.host.storage.syncedZxid = z(1, 1);
   const answer = (): void => {
     for (const link of [two, three]) fixture.answer(link);
   };

@@ -18,6 +18,7 @@ class Lagging extends LeaderFixture {
   readonly slow: ScriptLink;
   readonly log = new ScriptHistory();
   readonly opened: number[] = [];
+  isDiskFrozen = false;
 
   constructor(isObserver = false) {
     super();
@@ -36,6 +37,7 @@ class Lagging extends LeaderFixture {
     for (let left = count; left > 0; left--) {
       const zxid = this.propose(LARGE);
       this.leader.broadcast?.onSynced(zxid);
+      if (!this.isDiskFrozen) this.host.storage.syncedZxid = zxid;
       this.ack(this.two, zxid);
       this.leader.tick();
     }
@@ -87,6 +89,15 @@ test('what the backlog no longer holds comes from the log, and then from memory 
   fixture.log.syncedZxid = z(9);
   assert.equal(fixture.stores(5), 'INFORM 6, INFORM 7, INFORM 8, INFORM 9');
   assert.deepEqual([fixture.log.state, fixture.log.read], ['closed', [z(7)]]);
+});
+
+test('a follower that lags does not wait for the disk of the leader', () => {
+  const fixture = new Lagging();
+  fixture.isDiskFrozen = true;
+  fixture.commit(9);
+  fixture.take();
+  assert.match(fixture.stores(3), /^PROPOSAL 4, .*COMMIT 6$/);
+  assert.deepEqual(fixture.opened, []);
 });
 
 test('a learner is closed if the log is purged, unreadable or has a gap', () => {
