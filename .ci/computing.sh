@@ -15,6 +15,7 @@ part "simulation from seed $seed" bash scripts/simulation.sh "$seed" 20
 part "simulation with disk damage from seed $seed" bash scripts/simulation.sh "$seed" 20 --damage
 part "simulation of timing from seed $seed" bash scripts/simulation.sh "$seed" 60 --timing
 part "simulation of scarcity from seed $seed" bash scripts/simulation.sh "$seed" 30 --scarcity
+part "simulation of the proxy from seed $seed" bash scripts/simulation.sh "$seed" 30 --proxy
 part 'simulated ensembles' "${tests[@]}" --one-in 3 packages/server/src/sim/{checkers,world} \
   --sample packages/server/src/sim
 part 'mutations' "${tests[@]}" test/slow/mutations

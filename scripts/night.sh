@@ -11,6 +11,7 @@ NIGHT_PARTS='simulation 5,000 simulation seeds
 damage 5,000 simulation seeds with disk damage
 timing 5,000 simulation seeds that check the guarantees about time
 scarcity 5,000 simulation seeds with small limits of memory and disk
+proxy 5,000 simulation seeds with zabra proxy, and real clients through it (peers)
 model the model of Zab with commit on the follower, checked by Spin (root)
 network real servers in network namespaces: partitions, slow links, firewalls, DNS (peers, root)
 gray Zabra and Apache in 40 scenarios with one sick member, and fixed scenarios (peers, root)
@@ -57,6 +58,11 @@ night_timing() {
 night_scarcity() {
   part "scarcity from seed $seed" bash scripts/simulation.sh "$seed" 5000 --scarcity
   part 'coverage of scarcity' "${tests[@]}" test/slow/scarcity
+}
+
+night_proxy() {
+  part "proxy from seed $seed" bash scripts/simulation.sh "$seed" 5000 --proxy
+  interop_file proxy-clients
 }
 
 night_model() {

@@ -30,6 +30,7 @@ SUITES=(
   packages/server/src/remote
   packages/server/src/testing
   packages/server/src/zab
+  packages/server/src/proxy
   packages/client/src
   packages/protocol/src
   test/local/contracts

@@ -322,11 +322,11 @@ install_porcupine() {
     quietly env CGO_ENABLED=0 go build -buildvcs=false -o "$cache/porcupine/checker" .)
 }
 
-install_go_refusals() {
+# install_go_client NAME FOLDER
+install_go_client() {
   command -v go >/dev/null || apt_install golang-go
-  mkdir -p "$cache/go-refusals"
-  (cd "$root/test/system/limits/clients/go" &&
-    quietly env CGO_ENABLED=0 go build -buildvcs=false -o "$cache/go-refusals/refusals" .)
+  mkdir -p "$cache/go-$1"
+  (cd "$root/$2" && quietly env CGO_ENABLED=0 go build -buildvcs=false -o "$cache/go-$1/$1" .)
 }
 
 install_kustomize() {
@@ -364,7 +364,8 @@ timed 'containers with systemd (Debian)' install_machines
 timed "kazoo $kazoo_version, its tests" install_kazoo_suite
 timed "go-zookeeper $go_client_version" install_go_suite
 timed "curator $curator_version" install_curator
-timed 'Go client program' install_go_refusals
+timed 'Go client for limits' install_go_client refusals test/system/limits/clients/go
+timed 'Go client for the proxy' install_go_client moved test/integration/interop/proxy/go
 timed 'Porcupine' install_porcupine
 timed "kustomize $kustomize_version" install_kustomize
 timed "helm $helm_version" install_helm

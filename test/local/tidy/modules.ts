@@ -54,9 +54,10 @@ export const MODULES: ReadonlyMap<string, Module> = new Map([
   pure('server/log', ['protocol']),
   pure('server/ops', ['protocol', 'server/tree']),
   pure('server/peer', ['protocol', ...LAYER_2, 'server/ops']),
+  pure('server/proxy', ['protocol', 'server/peer']),
   withNode('server/config', CORE, ['sax']),
   withNode('server/io', CONFIG, ['hysnappy', 'koffi', 'node-forge', 'pako']),
-  withNode('server/sim', [...CONFIG, ...CLIENT]),
+  withNode('server/sim', [...CONFIG, ...CLIENT, 'server/proxy']),
   withNode('server/admin', [...IO, ...CLIENT], ['prom-client']),
   withNode('server/testing', [...IO, ...CLIENT]),
   withNode('server/host', IO),
@@ -68,8 +69,8 @@ export const MODULES: ReadonlyMap<string, Module> = new Map([
   inBrowser('server/page', ['server/host', 'server/subtree', 'server/console']),
   withNode(
     'server/cli',
-    [...ACCESS, 'server/console', 'server/admin', 'server/daemon', 'server/sim'],
-    ['commander'],
+    [...ACCESS, 'server/console', 'server/admin', 'server/daemon', 'server/sim', 'server/proxy'],
+    ['commander', 'prom-client'],
   ),
   withNode('server/bin', ['server/cli']),
 ]);

@@ -11,6 +11,7 @@ import path from 'node:path';
 import { describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { MUTATIONS, type Mutation, SEEDS_QUICK } from '#server/sim/mutations.test-kit.js';
+import { PROXY_MUTATIONS } from '#server/sim/proxy/mutations.test-kit.js';
 import { SCARCITY_MUTATIONS } from '#server/sim/scarcity/mutations.test-kit.js';
 import { SICK_MEMBER_MUTATIONS } from '#server/sim/scarcity/sick-member-mutations.test-kit.js';
 import { TIMING_MUTATIONS } from '#server/sim/timing/mutations.test-kit.js';
@@ -40,6 +41,7 @@ function simulationOf(mutation: Mutation): [string, string] {
   const { hasTiming, hasScarcity, hasSickMember, hasDamage, isAged } = mutation;
   if (isAged) return ['aged-run.js', 'simulateAged'];
   if (hasTiming) return ['timing/timing-run.js', 'simulateTiming'];
+  if (mutation.hasProxy) return ['proxy/proxy-run.js', 'simulateProxy'];
   if (hasScarcity) return ['scarcity/scarcity-run.js', 'simulateSiege'];
   if (hasSickMember) return ['scarcity/sick-member-run.js', 'simulateSickMember'];
   return ['simulation.js', hasDamage ? 'simulateDamage' : 'simulate'];
@@ -72,7 +74,13 @@ function hunt(root: string, mutation: Mutation): number | null {
 
 /** `ZABRA_NIGHT=1` also runs the mutations that take long to detect. */
 const isNight = process.env['ZABRA_NIGHT'] === '1';
-const all = [...MUTATIONS, ...TIMING_MUTATIONS, ...SCARCITY_MUTATIONS, ...SICK_MEMBER_MUTATIONS];
+const all = [
+  ...MUTATIONS,
+  ...TIMING_MUTATIONS,
+  ...PROXY_MUTATIONS,
+  ...SCARCITY_MUTATIONS,
+  ...SICK_MEMBER_MUTATIONS,
+];
 const wanted = all.filter(({ seeds }) => isNight || seeds <= SEEDS_QUICK);
 
 describe('simulate, with an injected bug', () => {

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { TestEnsemble } from '../../integration/process/ensemble.ts';
+import { ProxyProcess, restartInTurn } from '../../integration/process/proxy-process.ts';
 import { CACHE, ROOT, SHORT_LIVED_JVM } from '../../integration/process/server-process.ts';
 import { waitFor } from '../../integration/process/wait-for.ts';
 import { ManualPage } from '../manual/manual-page.ts';
@@ -32,6 +33,7 @@ const MEMORY = [
   'jvm-overhead.max',
 ];
 const POLL_MS = 250;
+const QUORUM = 'zk1:2181,zk2:2181,zk3:2181';
 
 /** The part of the REST reply `/jobs/ID/checkpoints` that is used here. */
 interface Checkpoints {
@@ -42,15 +44,12 @@ interface Checkpoints {
 test('a Flink job runs on, and its standby resumes from the last checkpoint', async (t) => {
   await TestEnsemble.run(threeMembers(), async (ensemble) => {
     const { directory } = ensemble;
-    const source = join(ROOT, 'test/system/applications/FlinkJob.java');
-    execFileSync('javac', ['-proc:none', '-d', directory, '-cp', JARS, source]);
-    writeFileSync(join(directory, 'config.yaml'), configurationFor(ensemble));
+    prepare(directory, { [QUORUM]: ensemble.connectString });
     await ensemble.start();
     await withProcesses('SIGKILL', async (processes) => {
       const [first = 0, second = 0] = await freePorts(2);
       const active = startJobManager(directory, first);
-      const sizes = MEMORY.map((name) => `-Dtaskmanager.memory.${name}=64m`);
-      processes.push(active, startFlink(directory, 'task-manager', TASK_MANAGER, sizes));
+      processes.push(active, startTaskManager(directory));
       let lastId = 0;
       const work = async () => {
         const { counts, latest } = await checkpointAfter(lastId, first);
@@ -67,14 +66,43 @@ test('a Flink job runs on, and its standby resumes from the last checkpoint', as
   });
 });
 
-function configurationFor({ directory, connectString }: TestEnsemble): string {
+test('behind the proxy, a job that tolerates no suspension outlives restarts', async () => {
+  await TestEnsemble.run(threeMembers(), async (ensemble) => {
+    const { directory } = ensemble;
+    await using proxy = await ProxyProcess.start(ensemble.connectString);
+    prepare(directory, {
+      [QUORUM]: proxy.connectString,
+      'connections: true': 'connections: false',
+    });
+    await ensemble.start();
+    await withProcesses('SIGKILL', async (processes) => {
+      const [port = 0] = await freePorts(1);
+      processes.push(startJobManager(directory, port), startTaskManager(directory));
+      let { latest } = await checkpointAfter(0, port);
+      for (let round = 0; round < 3; round++) {
+        await restartInTurn(ensemble.servers);
+        ({ latest } = await checkpointAfter(latest.completed?.id ?? 0, port));
+        const next = await checkpointAfter(latest.completed?.id ?? 0, port);
+        assert.equal(next.counts.restored, 0, 'the job was restarted');
+      }
+      assert.deepEqual(await proxy.metric('disconnections_total'), [0]);
+      assert.notDeepEqual(await proxy.metric('moves_total'), [0]);
+    });
+  });
+});
+
+/** Compiles the job, and writes the guide's configuration with these changes. */
+function prepare(directory: string, changes: Readonly<Record<string, string>>): void {
+  const source = join(ROOT, 'test/system/applications/FlinkJob.java');
+  execFileSync('javac', ['-proc:none', '-d', directory, '-cp', JARS, source]);
+  writeFileSync(join(directory, 'config.yaml'), configurationFor(directory, changes));
+}
+
+function configurationFor(directory: string, changes: Readonly<Record<string, string>>): string {
   const hosts = ['jobmanager.rpc.address', 'jobmanager.bind-host', 'taskmanager.host'];
   hosts.push('taskmanager.bind-host', 'rest.address', 'rest.bind-address');
   return [
-    GUIDE.block('high-availability.type', {
-      '/shared': directory,
-      'zk1:2181,zk2:2181,zk3:2181': connectString,
-    }),
+    GUIDE.block('high-availability.type', { '/shared': directory, ...changes }),
     `execution.checkpointing.dir: file://${directory}/checkpoints`,
     `io.tmp.dirs: ${directory}`,
     `web.tmpdir: ${directory}`,
@@ -88,6 +116,11 @@ function configurationFor({ directory, connectString }: TestEnsemble): string {
 function startJobManager(directory: string, port: number): ApplicationProcess {
   const args = ['--job-classname', 'FlinkJob', '--job-id', JOB_ID, `-Drest.port=${port}`];
   return startFlink(directory, `job-manager-${port}`, JOB_MANAGER, args);
+}
+
+function startTaskManager(directory: string): ApplicationProcess {
+  const sizes = MEMORY.map((name) => `-Dtaskmanager.memory.${name}=64m`);
+  return startFlink(directory, 'task-manager', TASK_MANAGER, sizes);
 }
 
 function startFlink(directory: string, name: string, main: string, args: readonly string[]) {

@@ -2,6 +2,7 @@
 
 import { ADDRESS, type Fixture } from './fixture.ts';
 import { Load } from './load.ts';
+import { endSidecar, startSidecar } from './sidecar.ts';
 import { begin } from './steps-begin.ts';
 import { data } from './steps-data.ts';
 import { cleanUp, nodes } from './steps-nodes.ts';
@@ -29,8 +30,10 @@ async function underLoad(tutorial: Tutorial): Promise<void> {
   const { transcript, lab } = tutorial.fixture;
   const load = await Load.begin(lab, ADDRESS, SERVERS);
   tutorial.load = load;
+  await startSidecar(tutorial);
   await update(tutorial, load);
   await nodes(tutorial);
+  await endSidecar(tutorial);
   await transcript.step('Load', 'what was written and held from T23 to T43', async (step) => {
     const { acknowledged, readBack, connections } = await load.end();
     tutorial.load = null;

@@ -19,7 +19,7 @@ import { newCommand, optionDescription, withExamples } from './terminal/examples
 import { repeated, SECURE_OPTION } from './terminal/session-options.ts';
 
 /** These draw on the terminal or log to it, and escape their output themselves. */
-const OWN_TERMINAL: readonly string[] = ['ensemble', 'server', 'shell'];
+const OWN_TERMINAL: readonly string[] = ['ensemble', 'proxy', 'server', 'shell'];
 
 /** These need more memory for a larger tree. */
 const DATA_COMMANDS: readonly string[] = ['console', 'doctor', 'snapshot', 'tool', 'tree'];
@@ -33,6 +33,7 @@ const LAZY = {
   tree: async () => (await import('./tree/tree-main.ts')).treeCommand(),
   snapshot: async () => (await import('./snapshot/snapshot-main.ts')).snapshotCommand(),
   check: async () => (await import('./check/check-main.ts')).checkCommand(),
+  proxy: async () => (await import('./proxy/proxy-main.ts')).proxyCommand(),
   k8s: async () => (await import('./container/k8s/k8s-main.ts')).k8sCommand(),
 } as const;
 
@@ -149,6 +150,7 @@ function addServers(program: Command): void {
       await (await import('./ensemble/ensemble-main.ts')).runEnsemble(options);
     });
   withExamples(ensemble, ['zabra ensemble --servers 5 --base-port 12181']);
+  addLazy(program, 'proxy', "Keep an application's clients connected while members restart");
   addLazy(program, 'k8s', 'Run a server in a Kubernetes pod, or add and remove members');
 }
 
@@ -291,6 +293,7 @@ function addOthers(program: Command): void {
     .option('--damage', 'Also corrupt files on the simulated disks')
     .option('--timing', 'Check the guarantees about time, with one fault after another')
     .option('--scarcity', 'Check the guarantees about overload, with little memory and disk')
+    .option('--proxy', 'Check the guarantees of "zabra proxy" while members stop')
     .option('--trace', 'Print every event')
     .action(async (options: SimArguments) => (await import('./sim-main.ts')).runSim(options));
   withExamples(sim, ['zabra sim --seed 1 --count 100']);

@@ -7,6 +7,7 @@
 import { execFileSync } from 'node:child_process';
 import { orElse } from '../config/attempt.ts';
 import { simulateAged, simulateAnyAge } from '../sim/aged-run.ts';
+import { type ProxyResult, simulateProxy } from '../sim/proxy/proxy-run.ts';
 import { simulateScarcity } from '../sim/scarcity/scarcity-run.ts';
 import { type RunCounts, type RunResult, simulateDamage } from '../sim/simulation.ts';
 import { simulateTiming, type TimingResult } from '../sim/timing/timing-run.ts';
@@ -28,11 +29,13 @@ export interface SimArguments {
   readonly timing?: boolean;
   /** Checks the guarantees about overload instead. */
   readonly scarcity?: boolean;
+  /** Checks the guarantees of `zabra proxy` instead. */
+  readonly proxy?: boolean;
 }
 
 const USAGE =
   'Usage: zabra sim --seed <number> [--count <number>] ' +
-  '[--aged | --damage | --timing | --scarcity] [--trace]';
+  '[--aged | --damage | --timing | --scarcity | --proxy] [--trace]';
 const EXIT_VIOLATION = 1;
 /** Progress is printed once per this many seeds. */
 const PROGRESS_SEEDS = 100;
@@ -48,10 +51,12 @@ interface Kind<C extends Counts> {
 }
 
 export function runSim(options: SimArguments): void {
-  const { aged, damage, timing, scarcity } = options;
+  const { aged, damage, timing, scarcity, proxy } = options;
   outliveReader();
-  if ([aged, damage, timing, scarcity].filter(Boolean).length > 1) fail(USAGE, EXIT_INVALID);
-  else if (scarcity === true) {
+  if ([aged, damage, timing, scarcity, proxy].filter(Boolean).length > 1) fail(USAGE, EXIT_INVALID);
+  else if (proxy === true) {
+    runSeeds(options, { option: ' --proxy', run: simulateProxy, describe: describeMoves });
+  } else if (scarcity === true) {
     runSeeds(options, { option: ' --scarcity', run: simulateScarcity, describe: describeScarcity });
   } else if (timing === true) {
     runSeeds(options, { option: ' --timing', run: simulateTiming, describe: describeEpisodes });
@@ -115,6 +120,15 @@ function describeScarcity(total: Counts): string[] {
     `  refused       ${writes} writes, ${watches} watches`,
     `  evicted       ${countOf('zabra_evicted_clients')} clients`,
     `  sick members  ${countOf('sickMembers')} (${countOf('logFeeds')} times fed from log files)`,
+  ];
+}
+
+function describeMoves(total: ProxyResult['counts']): string[] {
+  return [
+    `  moves         ${total.moves} (and ${total.undoneMoves} undone)`,
+    `  updates       ${total.rollingUpdate} without faults, ${total.troubledMove} stops with one`,
+    `  refusals      ${total.failedTarget} failed targets, ${total.theft} thefts`,
+    `  silences      ${total.pausedProxy} paused proxies, ${total.hungClient} hung clients`,
   ];
 }
 

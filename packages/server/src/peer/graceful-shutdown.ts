@@ -1,9 +1,10 @@
 /**
- * Stops a server in steps, so that no request is left in doubt. The server first stops reading from
- * its clients, answers every request that it has read, and closes each connection after its last
- * reply. A leader then transfers leadership to an up-to-date follower, and a learner sends its last
- * report of its clients' activity. Finally, `Peer` leaves the ensemble and syncs the transaction
- * log. Each step has a timeout, so that shutdown cannot hang.
+ * Stops a server in steps, so that no request is left in doubt. The server first lets the proxies
+ * move their connections to other members. It then stops reading from its clients, answers every
+ * request that it has read, and closes each connection after its last reply. A leader then
+ * transfers leadership to an up-to-date follower, and a learner sends its last report of its
+ * clients' activity. Finally, `Peer` leaves the ensemble and syncs the transaction log. Each step
+ * has a timeout, so that shutdown cannot hang.
  */
 
 import type { ClientConnection } from './clients/client-connection.ts';
@@ -13,6 +14,8 @@ import type { EnsembleMember } from './roles/ensemble-member.ts';
 
 type Server = Pick<ServerContext, 'config' | 'nowMs' | 'ready'>;
 
+/** How long the proxies get to move their connections: half of the time for the whole stop. */
+const MOVING_MS_MAX = 5000;
 /** How long the leadership transfer may take, until this server follows the new leader. */
 const HAND_OVER_MS_MAX = 2500;
 /** How long to wait for a client that does not read its replies. */
@@ -25,7 +28,7 @@ export class GracefulShutdown {
   readonly #clients: Clients;
   readonly #member: EnsembleMember | null;
   readonly #then: () => void;
-  #step: 'none' | 'answering' | 'handing-over' | 'reporting' | 'done' = 'none';
+  #step: 'none' | 'moving' | 'answering' | 'handing-over' | 'reporting' | 'done' = 'none';
   #sinceMs = 0;
 
   /** `then` is called once, when nobody depends on this server any more. */
@@ -41,6 +44,13 @@ export class GracefulShutdown {
   }
 
   begin(): void {
+    const { proxied } = this.#clients;
+    proxied.evacuate();
+    if (proxied.departures.isEvacuating) this.#enter('moving');
+    else this.#answer();
+  }
+
+  #answer(): void {
     this.#clients.stopReading();
     this.#enter('answering');
   }
@@ -48,7 +58,10 @@ export class GracefulShutdown {
   /** Once a turn, after the clients have been served. */
   tick(): void {
     const elapsedMs = this.#server.nowMs() - this.#sinceMs;
-    if (this.#step === 'answering') {
+    if (this.#step === 'moving') {
+      const { isEvacuating } = this.#clients.proxied.departures;
+      if (!isEvacuating || elapsedMs >= MOVING_MS_MAX) this.#answer();
+    } else if (this.#step === 'answering') {
       if (this.#closeAnswered(elapsedMs) && elapsedMs < this.#answerMsMax) return;
       if (this.#member?.leaveLead() === true) this.#enter('handing-over');
       else this.#report();
@@ -72,7 +85,7 @@ export class GracefulShutdown {
     return Math.max(syncLimitTicks * tickTimeMs, READER_MS_MAX);
   }
 
-  #enter(step: 'answering' | 'handing-over' | 'reporting'): void {
+  #enter(step: 'moving' | 'answering' | 'handing-over' | 'reporting'): void {
     this.#step = step;
     this.#sinceMs = this.#server.nowMs();
     this.#server.ready.wantsTurn = true;

@@ -51,6 +51,8 @@ interface Figures {
 
 export interface MemberState extends MemberAnswer {
   readonly watchCount: number | null;
+  /** The clients that a planned stop would move instead of disconnecting; null if not reported. */
+  readonly movableCount?: number | null;
   readonly dataBytes: number | null;
   readonly diskFreeBytes: number | null;
   /** The leader's followers that are not in the member list, excluding recorders and observers. */
@@ -166,6 +168,7 @@ async function detailsOf(
         };
   return {
     watchCount: number('watch_count'),
+    movableCount: number('zabra_movable_connections'),
     dataBytes: number('approximate_data_size'),
     diskFreeBytes: number('zabra_disk_free_bytes'),
     nonVotingCount: number('zabra_unjoined_followers') ?? 0,

@@ -27,6 +27,8 @@ export interface Mutation {
   readonly plan?: 'crashingPlan' | 'closingPlan' | 'losingPlan';
   /** The seeds are those of the timing simulation. */
   readonly hasTiming?: true;
+  /** The seeds are those of the proxy simulation. */
+  readonly hasProxy?: true;
   /** The seeds are those of the scarcity simulation. */
   readonly hasScarcity?: true;
   /** The seeds are those of the scarcity simulation's runs with one sick member. */

@@ -241,6 +241,10 @@ export class WatchTable {
       ?.edges.forEach((edge) => visit(records.pathOf(edge), records.modes(edge)));
   }
 
+  pathAt(ref: number): string {
+    return this.#records.path(ref);
+  }
+
   /** `modes` are bits of WatchMode; the visitor must not change the table. */
   forEachWatch(visit: (path: string, watcherId: number, modes: number) => void): void {
     const records = this.#records;

@@ -63,6 +63,7 @@ export const Since = {
   ALL_MOVES: 12,
   APPLIED_ZXID: 12,
   STARVATION: 12,
+  TICKETS: 12,
   FINAL_REPORT: 12,
 } as const;
 

@@ -10,7 +10,7 @@
  * - SESSION_MOVED [long session]: the leader tells a learner that a client reconnected elsewhere.
  * - KEPT_SESSION [long session]: a learner asks the new leader whether it may keep serving a
  *   client. The leader answers with REVALIDATE, and refuses if the client has reconnected after the
- *   packet's zxid.
+ *   packet's zxid. The ticket of a moving connection may follow here, and in REVALIDATE (ADR 58).
  *
  * To refuse writes when memory or disk space runs low (ADR 49):
  * - HEADROOM [int kinds, long bytes, long logBytes]: a follower reports which kinds of writes it

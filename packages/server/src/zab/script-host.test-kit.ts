@@ -330,7 +330,7 @@ export class ScriptLeaderHost extends ScriptHost implements LeaderHost {
     learner: { sid: number },
     hi: number,
     lo: number,
-    _zxid: number,
+    _claim: object,
     answer: (isItsOwn: boolean) => void,
   ): void {
     this.deeds.push(`kept by ${learner.sid}: ${hi}.${lo}`);

@@ -277,17 +277,18 @@ export interface LeaderHost extends ZabHost {
     sessionLo: number,
     timeoutMs: number,
     answer: (valid: boolean) => void,
+    ticket: Uint8Array | null,
   ): void;
   /**
    * A learner has kept this session's client between two roles. It owns the session unless the
-   * client has reconnected after `zxid` or, for ZXID_NONE, another server has claimed it in this
-   * term. `answer` is called, now or later, with the result.
+   * client has reconnected after the claim's zxid or, for ZXID_NONE, another server has claimed
+   * it in this term. `answer` is called, now or later, with the result.
    */
   onKeptSession(
     learner: LearnerOwner,
     sessionHi: number,
     sessionLo: number,
-    zxid: number,
+    claim: SessionClaim,
     answer: (isItsOwn: boolean) => void,
   ): void;
   /**
@@ -315,6 +316,15 @@ export interface LeaderHost extends ZabHost {
   onTouch(sessionHi: number, sessionLo: number, timeoutMs: number): void;
   /** Called when a learner disconnects. It no longer owns any session. */
   onLearnerGone(learner: LearnerOwner): void;
+}
+
+export interface SessionClaim {
+  readonly zxid: number;
+  /**
+   * Null unless the connection is about to move. Another member may then take the session by
+   * presenting this ticket in REVALIDATE.
+   */
+  readonly ticket: Uint8Array | null;
 }
 
 /** The source of a forwarded request. It is compared by identity, never by sid (T29). */

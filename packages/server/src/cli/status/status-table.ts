@@ -39,16 +39,28 @@ export function statusTable(states: readonly MemberState[], evaluation: Evaluati
       digest.get(state) ?? '-',
     ];
   });
-  const said = [...faults, ...warnings.map((what) => `Warning: ${what}`), ...notes];
+  const warned = warnings.map((what) => `Warning: ${what}`);
+  const said = [...faults, ...warned, ...notes, ...effectsOfStops(states)];
   return columns([HEAD, ...rows], RIGHT) + (said.length === 0 ? '' : `\n${said.join('\n')}\n`);
+}
+
+/** Without proxies, a stop disconnects all clients in the table, and nothing is added to it. */
+function effectsOfStops(states: readonly MemberState[]): string[] {
+  if (!states.some(({ movableCount }) => (movableCount ?? 0) > 0)) return [];
+  return states.flatMap(({ place, clientCount, movableCount }) => {
+    if (clientCount === null) return [];
+    const count = Math.max(0, clientCount - (movableCount ?? 0));
+    return [`A stop of ${addressOf(place)} would disconnect ${count} of ${clientCount} clients`];
+  });
 }
 
 export function statusJson(states: readonly MemberState[], evaluation: Evaluation): string {
   const { digest, faults, warnings, unchecked, findings } = evaluation;
   const members = states.map((state) => {
     const { place, version, role, zxid, clientCount, watchCount } = state;
-    const { dataBytes, diskFreeBytes, reason } = state;
-    const facts = { version, role, clientCount, watchCount, dataBytes, diskFreeBytes, reason };
+    const { dataBytes, diskFreeBytes, reason, movableCount = null } = state;
+    const counts = { clientCount, movableCount, watchCount };
+    const facts = { version, role, ...counts, dataBytes, diskFreeBytes, reason };
     const at = {
       sid: place.sid,
       address: hasAddress(place) ? addressOf(place) : null,

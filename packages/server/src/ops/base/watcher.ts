@@ -13,6 +13,8 @@ export interface Watcher {
   readonly identities: readonly Id[];
   /** Whether the client has queried this server's Keeper features, and so is a Keeper client. */
   speaksKeeper: boolean;
+  /** Whether the connection comes through `zabra proxy`. */
+  readonly isProxied?: boolean;
   /**
    * Queues an event, which must be sent before any reply that shows its effect. `zxid` is the
    * transaction's, or ZXID_NONE for a synthetic event from setWatches. Must not re-enter the state.

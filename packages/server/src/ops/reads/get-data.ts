@@ -5,11 +5,12 @@
  *   reply    data, Stat
  */
 
-import { ErrorCode, type JuteWriter, OpCode, Perms } from '@zabra/protocol';
+import { CONFIG_PATH, ErrorCode, type JuteWriter, OpCode, Perms } from '@zabra/protocol';
 import { WatchMode } from '../../tree/watch-mode.ts';
 import type { ReadOperation } from '../context/operation.ts';
 import type { Permission } from '../base/operation-facts.ts';
 import type { ReadContext } from '../context/read-context.ts';
+import { writeProxiedConfig } from './proxied-config.ts';
 
 const PERMISSION: Permission = { perms: Perms.READ, on: 'znode' };
 
@@ -21,6 +22,10 @@ function read(c: ReadContext, w: JuteWriter): number {
   const { nodes } = c.database.tree;
   if (nodes.dataBytes(c.ref) > c.bytesAllowed) return ErrorCode.OPERATIONTIMEOUT;
   if (watches) c.watch(WatchMode.DATA);
+  if (c.watcher?.isProxied === true && c.ref === nodes.find(CONFIG_PATH)) {
+    writeProxiedConfig(c.database, c.ref, w);
+    return ErrorCode.OK;
+  }
   nodes.writeData(c.ref, w);
   nodes.writeStat(c.ref, w, c.database.options.extendedTypes);
   return ErrorCode.OK;

@@ -11,6 +11,7 @@ import { type Acl, assert, EventType, type Id, parentPath } from '@zabra/protoco
 import type { DataTree } from '../../tree/data-tree.ts';
 import type { WatchTable } from '../../tree/watch-table.ts';
 import type { BulkWork } from '../base/bulk-work.ts';
+import type { ChangeLog } from './change-log.ts';
 import { EventFilter } from './event-filter.ts';
 import type { StateOptions } from '../base/state-options.ts';
 import {
@@ -25,6 +26,8 @@ import type { Watcher } from '../base/watcher.ts';
 
 /** The work of an event, and of checking an ACL entry, which may parse an IP address. */
 const EVENT_WORK = 2 * ENTRY_WORK;
+/** The change log may take this part of the output account. */
+const CHANGE_LOG_PART = 1 / 4;
 /** The work of looking at a watch or a change that yields no event. */
 const LOOKUP_WORK = ENTRY_WORK / 4;
 
@@ -64,6 +67,8 @@ export class WatchEvents {
   /** The znode whose ACL is loaded on demand; empty if `#acl` is already set. */
   #aclPath = '';
 
+  /** Null unless a connection is moving to this server. */
+  changeLog: ChangeLog | null = null;
   /** Called with the event type for each watch that fires. */
   onFired: (type: number) => void = () => undefined;
 
@@ -106,7 +111,7 @@ export class WatchEvents {
   }
 
   get backlogBytes(): number {
-    return this.#backlog.bytes;
+    return this.#backlog.bytes + (this.changeLog?.bytes ?? 0);
   }
 
   /** Delivers all of the watcher's pending events. */
@@ -132,6 +137,18 @@ export class WatchEvents {
     return this.#backlog.work(nowMs);
   }
 
+  /** Fires the watches of a new watcher for the recorded changes after `afterZxid`. */
+  replay({ watcherId }: Watcher, afterZxid: number): void {
+    const { watches, bulk } = this.#database;
+    if (this.changeLog === null || watches.watchCountOf(watcherId) === 0) return;
+    bulk.beforeVisits(this.changeLog.changes.length);
+    for (const { type, path, zxid, acl } of this.changeLog.changes) {
+      const site = zxid > afterZxid ? watches.site(type, path) : null;
+      if (site === null || !watches.fireFor(watcherId, type, site)) continue;
+      this.#deliver(watcherId, type, path, zxid, acl);
+    }
+  }
+
   created(path: string, acl: readonly Acl[], zxid: number): void {
     if (this.#isIdle) return;
     this.#trigger(EventType.NODE_CREATED, path, zxid, acl, '');
@@ -150,7 +167,7 @@ export class WatchEvents {
   }
 
   get #isIdle(): boolean {
-    return this.#database.watches.pathCount === 0;
+    return this.#database.watches.pathCount === 0 && this.changeLog === null;
   }
 
   #childrenChanged(path: string, zxid: number): void {
@@ -170,8 +187,15 @@ export class WatchEvents {
     this.#zxid = zxid;
     this.#acl = acl;
     this.#aclPath = aclPath;
+    if (this.changeLog !== null) this.#record(this.changeLog);
     if (!this.#tellNow()) this.#tellLater();
     this.#acl = null;
+  }
+
+  #record(changeLog: ChangeLog): void {
+    if (this.#aclPath !== '') this.#loadAcl();
+    const change = { type: this.#type, path: this.#path, zxid: this.#zxid, acl: this.#acl };
+    changeLog.add(change, (this.#database.replyRoomBytes ?? Infinity) * CHANGE_LOG_PART);
   }
 
   /**

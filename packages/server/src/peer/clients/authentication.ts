@@ -11,12 +11,15 @@ import {
   type Id,
   printable,
   utf8Decode,
+  utf8Encode,
 } from '@zabra/protocol';
 import { type AuthOutcome, SASL_SCHEME } from '../../ops/identity/auth.ts';
 import { DigestMd5 } from '../../ops/identity/digest-md5.ts';
+import { DIGEST_SCHEME } from '../../ops/identity/digest-provider.ts';
 import { ENSEMBLE_SCHEME } from '../../ops/identity/ensemble-provider.ts';
 import type { PeerCode } from '../../ops/base/peer-operations.ts';
-import type { NameOutcome } from '../../ops/identity/sasl-names.ts';
+import type { SaslNames } from '../../ops/identity/sasl-names.ts';
+import { X509_SCHEME } from '../../ops/identity/x509-provider.ts';
 import type { AuthenticationConfig } from '../api/authentication-config.ts';
 import type { SaslAnswer as WorldAnswer } from '../api/ready.ts';
 import type { ServerContext } from '../context/server-context.ts';
@@ -102,7 +105,7 @@ export class Authentication {
     }
     const { kerberos } = this.#config;
     if (userName === null || kerberos === null) return { code: ErrorCode.OK, token };
-    return this.#onSaslDone(connection, kerberos.identityOf(userName), 'GSSAPI', token);
+    return this.#onSaslDone(connection, userName, kerberos, 'GSSAPI', token);
   }
 
   /** Handles a token of the connection's SASL exchange. */
@@ -111,15 +114,16 @@ export class Authentication {
     if (saslUsers === null) return NOTHING;
     connection.sasl ??= new DigestMd5(saslUsers, this.#server.hashes);
     const { sasl } = connection;
+    connection.isLoggingIn = true;
     const answer = sasl.answer(token);
     if (answer === null) return this.#onSaslFailed(connection, 'SASL DIGEST-MD5');
     if (!sasl.isDone) return { code: ErrorCode.OK, token: answer };
-    const identity = saslUsers.names.identityOf(sasl.userName);
-    return this.#onSaslDone(connection, identity, 'DIGEST-MD5', answer);
+    return this.#onSaslDone(connection, sasl.userName, saslUsers.names, 'DIGEST-MD5', answer);
   }
 
   #onSaslFailed(connection: ClientConnection, by: string): SaslAnswer {
     const { allowSaslFailedClients, requiredSchemes } = this.#config;
+    connection.isLoggingIn = false;
     this.#onFailed(connection, by);
     if (requiredSchemes.includes(SASL_SCHEME)) {
       return { code: ErrorCode.SESSIONCLOSEDREQUIRESASLAUTH, token: null };
@@ -129,18 +133,56 @@ export class Authentication {
 
   #onSaslDone(
     connection: ClientConnection,
-    identity: NameOutcome,
+    userName: string,
+    names: SaslNames,
     mechanism: string,
     token: Uint8Array | null,
   ): SaslAnswer {
+    const identity = names.identityOf(userName);
     if ('refusal' in identity) {
       return this.#onSaslFailed(connection, `SASL ${mechanism} (${identity.refusal})`);
     }
     const { id } = identity;
+    connection.isLoggingIn = false;
+    connection.saslUser = userName;
     this.#earn(connection, { scheme: SASL_SCHEME, id });
     const message = `Authenticated ${connection.address} as "${id}" by SASL ${mechanism}`;
     this.#server.log('info', 'ZooKeeperServer', message);
     return { code: ErrorCode.OK, token };
+  }
+
+  /**
+   * A hash of what this server's settings grant to a client with these credentials. A connection
+   * moves only between members that agree on it, so a restart still revokes a removed user.
+   */
+  grantsOf(identities: readonly Id[], saslUser: string | null, salt: Uint8Array): Uint8Array {
+    const { config, state, hashes } = this.#server;
+    const { schemes, saslUsers, kerberos } = this.#config;
+    const ofIdentities = identities.map((identity) =>
+      identity.scheme === DIGEST_SCHEME
+        ? [schemes.digest, schemes.digestAlgorithm, identity.id === config.superDigest]
+        : state.database.providers.earned(identity),
+    );
+    const ofLogin =
+      saslUser === null
+        ? null
+        : [(kerberos ?? saslUsers?.names)?.identityOf(saslUser), saslUsers?.passwordOf(saslUser)];
+    return hashes.hash('sha256', utf8Encode(JSON.stringify([[...salt], ofIdentities, ofLogin])));
+  }
+
+  /** Whether a new connection has the address and the certificate of the one that it replaces. */
+  provesSame(connection: ClientConnection, remoteHost: string, identities: readonly Id[]): boolean {
+    const subjectsOf = (all: readonly Id[]): string =>
+      JSON.stringify(all.filter(({ scheme }) => scheme === X509_SCHEME));
+    const isSameSubject = subjectsOf(connection.identities) === subjectsOf(identities);
+    return isSameSubject && connection.remoteHost === remoteHost;
+  }
+
+  /** Gives a connection the identities that it had on the member from which it has moved. */
+  adopt(connection: ClientConnection, identities: readonly Id[], saslUser: string | null): void {
+    connection.identities = [];
+    connection.saslUser = saslUser;
+    this.#add(connection, identities);
   }
 
   #earn(connection: ClientConnection, identity: Id): void {

@@ -21,6 +21,7 @@ import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import type { OpRequest } from '../../ops/base/request.ts';
 import { LIGHT_BYTES, OBJECT_BYTES, READ_BYTES } from '../../ops/base/tuning.ts';
 import type { Watcher } from '../../ops/base/watcher.ts';
+import { writeControl } from '../api/proxy-frames.ts';
 import type { Output, Ready, SharedBytes } from '../api/ready.ts';
 import type { ServerStats } from '../context/server-stats.ts';
 import { Charge, type Holder } from '../overload/holder.ts';
@@ -30,10 +31,11 @@ import { AnswerStats } from './answer-stats.ts';
 const REPLY_HEAD_BYTES = 20;
 
 /**
- * `new`: nothing received. `connecting`: the session is being created or validated. `open`: it
- * serves. `closing`: nothing more is read.
+ * `new`: nothing received. `connecting`: the session is being created or validated. `arriving`: a
+ * proxy sends the state of a session that moves here. `open`: it serves. `closing`: nothing more
+ * is read.
  */
-export type ConnectionState = 'new' | 'connecting' | 'open' | 'closing';
+export type ConnectionState = 'new' | 'arriving' | 'connecting' | 'open' | 'closing';
 
 /**
  * This server's view of a session. It outlives roles and connections, so it holds no state tied to
@@ -101,6 +103,8 @@ export interface ConnectionOwner {
     /** Returning false pauses the reader after this frame. */
     onFrame(connection: ClientConnection, buffer: Uint8Array, start: number, end: number): boolean;
   };
+  /** Handles the frames of an arriving connection. */
+  readonly proxied: ConnectionOwner['requests'];
   /** Charges a connection for memory that no request has caused, such as its watch events. */
   onEvents(connection: ClientConnection): void;
   /** Delivering a connection's events has taken too long. */
@@ -151,6 +155,14 @@ export class ClientConnection implements Output, Watcher, FrameSink, Holder {
   speaksKeeper = false;
   /** The SASL exchange, null before its first token. */
   sasl: DigestMd5 | null = null;
+  /** The name under which it logged in by SASL, and whether that is still in progress. */
+  saslUser: string | null = null;
+  isLoggingIn = false;
+  /** Whether it comes through `zabra proxy`, and so takes control frames. */
+  isProxied = false;
+  /** For a session that moves here: the memory of its state, and the hash that claims it. */
+  arrivingBytes = 0;
+  ticket: Uint8Array | null = null;
   state: ConnectionState = 'new';
   session: ClientSession | null = null;
   /** Whether the ConnectRequest had the readOnly byte. If so, the response has one too. */
@@ -208,7 +220,8 @@ export class ClientConnection implements Output, Watcher, FrameSink, Holder {
   get heldBytes(): number {
     const { reader } = this;
     const { bytesHeld } = reader;
-    return bytesHeld === 0 ? 0 : Math.max(bytesHeld, Math.min(reader.heldFrameBytes, READ_BYTES));
+    if (bytesHeld === 0) return this.arrivingBytes;
+    return this.arrivingBytes + Math.max(bytesHeld, Math.min(reader.heldFrameBytes, READ_BYTES));
   }
 
   get watcherId(): number {
@@ -235,8 +248,15 @@ export class ClientConnection implements Output, Watcher, FrameSink, Holder {
     this.packetsReceived++;
     this.#owner.stats.packetsReceived++;
     if (this.state === 'open') return this.#owner.requests.onFrame(this, buffer, start, end);
+    if (this.state === 'arriving') return this.#owner.proxied.onFrame(this, buffer, start, end);
     if (this.state === 'new') this.#owner.onConnect(this, buffer, start, end);
-    return false;
+    return (this.state as ConnectionState) === 'arriving';
+  }
+
+  /** Writes a frame for the client's proxy. */
+  control(kind: number, number: number, payload?: Uint8Array): void {
+    writeControl(this.bytes, kind, number, payload);
+    this.#owner.ready.touch(this);
   }
 
   onFrameError(reason: FrameFault, length: number, tail: Uint8Array): void {

@@ -17,11 +17,11 @@ import { ClientListener } from './client-listener.ts';
 import { Handshake } from './handshake.ts';
 import { KeptClients } from './kept-clients.ts';
 import { LocalSessions } from './local-sessions.ts';
+import { ProxiedClients } from './proxied-clients.ts';
 import { Scheduler } from './scheduler.ts';
 import { Requests } from './requests.ts';
 import { SessionLeases } from './session-leases.ts';
 import { type WordAnswer, WordWriter } from './word-writer.ts';
-import type { WriteSequencer } from './write-sequencer.ts';
 
 /** Answers a four-letter word, given the bytes after it; null for an unknown word. */
 export type AnswerWord = (word: string, tail: Uint8Array) => WordAnswer | null;
@@ -39,6 +39,7 @@ export class Clients implements ConnectionOwner {
   readonly locals: LocalSessions;
   readonly requests: Requests;
   readonly kept: KeptClients;
+  readonly proxied: ProxiedClients;
   readonly #server: ServerContext;
   readonly #answer: AnswerWord;
   readonly #words: WordWriter;
@@ -89,11 +90,13 @@ export class Clients implements ConnectionOwner {
     this.#connections = connections;
     this.#scheduler = scheduler;
     this.#handshake = new Handshake({ server, sessions, locals, scheduler, requests });
-    requests.opener = this.#handshake;
+    this.proxied = new ProxiedClients(parts, requests);
+    requests.opener = this.proxied.around(this.#handshake);
+    requests.onControl = (...frame) => this.proxied.onFrame(...frame);
   }
 
   /** Null while this server is not serving clients. */
-  get order(): WriteSequencer | null {
+  get order(): Requests['order'] {
     return this.requests.order;
   }
 
@@ -180,6 +183,7 @@ export class Clients implements ConnectionOwner {
     connection.destroy = true;
     this.#connections.remove(connection);
     this.leases.forget(connection);
+    if (connection.isProxied) this.proxied.forget(connection);
     this.#words.onClosed(connection);
     if (connection.session !== null) this.sessions.release(connection.session, connection);
     this.state.removeWatcher(connection);
@@ -191,7 +195,8 @@ export class Clients implements ConnectionOwner {
     const r = this.#reader.reset(buffer, start, end);
     const request: ConnectRequest = readConnectRequest(r);
     if (!r.failed) {
-      this.#handshake.onConnectRequest(connection, request);
+      if (!this.proxied.takes(connection, request))
+        this.#handshake.onConnectRequest(connection, request);
       return;
     }
     const what = `its ConnectRequest of ${end - start} bytes is truncated`;
@@ -270,6 +275,7 @@ export class Clients implements ConnectionOwner {
     if (this.kept.isOverdue) this.closeAll(NO_LEADER);
     if (!this.kept.isHeld) this.requests.resume();
     this.#scheduler.endTurn(this.#goOn);
+    this.proxied.departures.tick();
     if (this.state.deliverEvents(this.#server.nowMs())) this.ready.wantsTurn = true;
   }
 

@@ -20,6 +20,7 @@ import {
 import type { ApplyResult } from '../../ops/base/apply-result.ts';
 import { CurrentRequest } from '../../ops/base/request.ts';
 import { SESSION_WARNING_MS } from '../../ops/base/tuning.ts';
+import { ProxyVersion } from '../api/proxy-frames.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import { isLoopback } from '../overload/allowance.ts';
 import type { BoundSessions } from './bound-sessions.ts';
@@ -359,7 +360,7 @@ export class Handshake implements SessionOpener {
     const isReadOnly = this.#requests.order?.isReadOnly ?? false;
     const readOnly = connection.saysReadOnly ? isReadOnly : null;
     writeConnectResponse(w, {
-      protocolVersion: 0,
+      protocolVersion: connection.isProxied ? ProxyVersion.PROXIED : 0,
       timeoutMs,
       sessionHi,
       sessionLo,

@@ -63,6 +63,7 @@ class ReadOnlySequencer implements WriteSequencer {
   readonly isAlone = false;
   readonly sessionTracker = null;
   readonly keepsBodies = false;
+  readonly movesSessions = false;
   readonly confirmedMs: number = Number.POSITIVE_INFINITY;
   readonly #clients: Clients;
 
@@ -95,6 +96,18 @@ class ReadOnlySequencer implements WriteSequencer {
 
   keep(): void {
     // Kept clients are resumed only under a leader, never in read-only mode.
+  }
+
+  mayOffer(): boolean {
+    return false;
+  }
+
+  offer(): void {
+    // No session moves.
+  }
+
+  catchUp(): void {
+    // There is no leader.
   }
 
   touch(): boolean {

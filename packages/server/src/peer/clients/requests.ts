@@ -22,6 +22,7 @@ import { MultiForm } from '../../ops/writes/multi-form.ts';
 import { CurrentRequest, type OpRequest } from '../../ops/base/request.ts';
 import { formOf } from '../../ops/request-form.ts';
 import { RequestKind } from '../../ops/table.ts';
+import { PROXY_XID } from '../api/proxy-frames.ts';
 import type { SaslAnswer as WorldAnswer } from '../api/ready.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { Admission } from './admission.ts';
@@ -29,7 +30,11 @@ import { AuditLog } from './audit-log.ts';
 import type { Authentication } from './authentication.ts';
 import type { BoundSessions } from './bound-sessions.ts';
 import { CannedReplies, NO_BODY, ZXID_OF_AUTH } from './canned.ts';
-import { type ClientConnection, PendingRequest } from './client-connection.ts';
+import {
+  type ClientConnection,
+  type ConnectionOwner,
+  PendingRequest,
+} from './client-connection.ts';
 import type { ClientConnections } from './client-connections.ts';
 import type { LocalSessions } from './local-sessions.ts';
 import type { Scheduler } from './scheduler.ts';
@@ -52,6 +57,7 @@ export class Requests implements OrderClient {
   reconfigurer: ClientConnection | null = null;
   /** Set before the first connection. */
   opener: SessionOpener | null = null;
+  onControl: ConnectionOwner['requests']['onFrame'] = () => false;
   readonly admission: Admission;
   readonly #server: ServerContext;
   readonly #connections: ClientConnections;
@@ -90,6 +96,8 @@ export class Requests implements OrderClient {
     const r = this.#reader.reset(buffer, start, end);
     const xid = r.int();
     const opcode = r.int();
+    if (xid === PROXY_XID && connection.isProxied)
+      return this.onControl(connection, buffer, start, end);
     if (r.failed || session === null) {
       const why = `a frame of ${end - start} bytes holds no request header`;
       this.#connections.fault(connection, `Closing ${connection.address}: ${why}`);
@@ -412,6 +420,7 @@ export class Requests implements OrderClient {
       return false;
     }
     if (this.#authentication.asksForSasl) {
+      connection.isLoggingIn = true;
       const now = this.#server.nowMs();
       this.admission.enqueue(new PendingRequest(connection, 'asked', request, NO_BODY, now));
       this.#server.ready.sasl.push({

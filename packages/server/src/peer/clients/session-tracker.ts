@@ -14,7 +14,7 @@
  * (`Hearing`). The caller may also spread the expiry of many sessions over time.
  */
 
-import { ErrorCode } from '@zabra/protocol';
+import { bytesEqual, ErrorCode } from '@zabra/protocol';
 import { LongMap } from '../../tree/long-map.ts';
 import type { Hearing } from '../../zab/hearing.ts';
 import type { MemberPace } from '../../zab/member-pace.ts';
@@ -44,6 +44,8 @@ class TrackedSession {
   owner: SessionOwner | null = null;
   /** The zxid of its last move record in this term; 0 for none. */
   movedZxid = 0;
+  /** The hash of the state that its connection has exported, until another one claims it. */
+  ticket: Uint8Array | null = null;
   /** The stall time of this server at the last touch, ms. */
   lostMs = 0;
   /** A closeSession was prepared: the session takes no more requests. */
@@ -134,6 +136,16 @@ export class SessionTracker {
   onMoved(hi: number, lo: number, zxid: number): void {
     const session = this.#sessions.get(hi, lo);
     if (session !== undefined) session.movedZxid = zxid;
+  }
+
+  offer(hi: number, lo: number, ticket: Uint8Array | null): void {
+    const session = this.#sessions.get(hi, lo);
+    if (session !== undefined) session.ticket = ticket;
+  }
+
+  isOnOffer(hi: number, lo: number, ticket: Uint8Array): boolean {
+    const offered = this.#sessions.get(hi, lo)?.ticket ?? null;
+    return offered !== null && bytesEqual(offered, 0, offered.length, ticket, 0, ticket.length);
   }
 
   hasMovedAfter(hi: number, lo: number, zxid: number): boolean {

@@ -7,6 +7,7 @@
 
 import type { ApplyResult } from '../../ops/base/apply-result.ts';
 import type { OpRequest } from '../../ops/base/request.ts';
+import type { SessionClaim } from '../../zab/zab-host.ts';
 import type { ClientConnection, ClientSession, PendingRequest } from './client-connection.ts';
 import type { SessionTracker } from './session-tracker.ts';
 
@@ -52,13 +53,24 @@ export interface WriteSequencer {
   upgrade(request: OpRequest, timeoutMs: number): void;
   /** Completes once this server has applied all transactions committed before the sync. */
   sync(pending: PendingRequest, request: OpRequest): void;
-  /** Checks whether a reconnected client's session is alive. The caller verified the password. */
+  /**
+   * Checks whether a reconnected client's session is alive. The caller verified the
+   * password, or the connection has a ticket.
+   */
   revalidate(connection: ClientConnection, hi: number, lo: number, timeoutMs: number): void;
   /**
    * Claims a session whose client was kept between two roles. The log up to `zxid` shows no later
    * reconnection of that client; ZXID_NONE if it need not.
    */
   keep(session: ClientSession, zxid: number): void;
+  /** Whether the leader registers the states of moving connections (ADR 58). */
+  readonly movesSessions: boolean;
+  /** False while the leader has yet to answer an earlier claim or offer of the session. */
+  mayOffer(session: ClientSession): boolean;
+  /** Registers a ticket, unless the client has reconnected after the offer's zxid. */
+  offer(hi: number, lo: number, offer: SessionClaim, answer: (isRegistered: boolean) => void): void;
+  /** Calls back once this server has applied everything that the leader has proposed so far. */
+  catchUp(then: () => void): void;
   /** Records a request of the session; false if the request must not be answered. */
   touch(session: ClientSession, opcode: number): boolean;
 }

@@ -106,6 +106,8 @@ export class ServerStats {
   logDiffCount = 0;
   /** Terms that ended with a leadership transfer, by this server or its leader. */
   handOverCount = 0;
+  /** The proxied connections that have moved to this server. */
+  arrivalCount = 0;
   learnerProposalReceivedCount = 0;
   learnerCommitReceivedCount = 0;
   /** Frames that closed their connection or were answered with MARSHALLINGERROR. */

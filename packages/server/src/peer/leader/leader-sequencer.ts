@@ -21,7 +21,7 @@ import { hiddenBytesOf } from '../../ops/demand.ts';
 import { CurrentRequest, type OpRequest } from '../../ops/base/request.ts';
 import { MOVE_RECORD_XID } from '../../zab/move-record.ts';
 import type { Proposal } from '../../zab/proposal.ts';
-import type { CommitSink } from '../../zab/zab-host.ts';
+import type { CommitSink, SessionClaim } from '../../zab/zab-host.ts';
 import type {
   ClientConnection,
   ClientSession,
@@ -168,7 +168,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     const revalidation = { connection, hi, lo, timeoutMs };
     this.#revalidations.add(revalidation);
     if (this.#isOver) return;
-    const isClaimed = this.claim(this, hi, lo, timeoutMs);
+    const isClaimed = this.claim(this, hi, lo, timeoutMs, connection.ticket);
     const answer = (): void => {
       this.#revalidations.delete(revalidation);
       const valid = isClaimed && this.#tracker.isAlive(hi, lo);
@@ -178,8 +178,17 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     else this.#sync(answer);
   }
 
-  /** Assigns the session to `owner` if it is alive. */
-  claim(owner: SessionOwner, hi: number, lo: number, timeoutMs: number): boolean {
+  /** Assigns the session to `owner` if it is alive. A `ticket` must be the one on offer. */
+  claim(
+    owner: SessionOwner,
+    hi: number,
+    lo: number,
+    timeoutMs: number,
+    ticket: Uint8Array | null,
+  ): boolean {
+    if (ticket !== null && !this.#tracker.isOnOffer(hi, lo, ticket)) return false;
+    // A ticket fits only one connection, which repeats its claim if the answer is lost.
+    this.#tracker.offer(hi, lo, ticket);
     if (!this.#tracker.renew(hi, lo, timeoutMs, this.#server.exactNowMs())) return false;
     const before = this.#tracker.ownerOf(hi, lo);
     this.#tracker.setOwner(hi, lo, owner);
@@ -218,14 +227,36 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
    * A learner has kept this session's client, and becomes its owner unless the client has
    * reconnected after `zxid`. For ZXID_NONE, the first claim wins.
    */
-  isKeptBy(owner: SessionOwner, hi: number, lo: number, zxid: number): boolean {
+  isKeptBy(owner: SessionOwner, hi: number, lo: number, { zxid, ticket }: SessionClaim): boolean {
     const tracker = this.#tracker;
     if (zxid < 0) return tracker.check(hi, lo, owner) !== ErrorCode.SESSIONMOVED;
     if (tracker.hasMovedAfter(hi, lo, zxid)) return false;
     tracker.setOwner(hi, lo, owner);
+    tracker.offer(hi, lo, ticket);
     // The lease of its previous link no longer holds the session.
     this.onTouched(hi, lo, tracker.timeoutMs(hi, lo));
     return true;
+  }
+
+  get movesSessions(): boolean {
+    return !this.isAlone;
+  }
+
+  mayOffer(): boolean {
+    return true;
+  }
+
+  offer(
+    hi: number,
+    lo: number,
+    offer: SessionClaim,
+    answer: (isRegistered: boolean) => void,
+  ): void {
+    answer(this.isKeptBy(this, hi, lo, offer));
+  }
+
+  catchUp(then: () => void): void {
+    this.#sync(then);
   }
 
   /** A moved session's old connection may send closeSession. Any other request disconnects it. */

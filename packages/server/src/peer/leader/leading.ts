@@ -18,6 +18,7 @@ import type {
   HistoryStream,
   LeaderHost,
   LearnerOwner,
+  SessionClaim,
   SnapshotStream,
   SyncKind,
 } from '../../zab/zab-host.ts';
@@ -201,11 +202,12 @@ export class Leading extends RoleHost implements LeaderHost {
     sessionLo: number,
     timeoutMs: number,
     answer: (valid: boolean) => void,
+    ticket: Uint8Array | null,
   ): void {
     // The move can no longer be logged. The learner asks the next leader.
     if (this.order?.isOver === true) return;
     this.server.stats.revalidateCount++;
-    const isClaimed = this.order?.claim(learner, sessionHi, sessionLo, timeoutMs) ?? false;
+    const isClaimed = this.order?.claim(learner, sessionHi, sessionLo, timeoutMs, ticket) ?? false;
     this.leader.onSync(learner, () => {
       // By now, the session table includes a local session that was just upgraded.
       answer(isClaimed && this.server.state.database.sessions.has(sessionHi, sessionLo));
@@ -216,10 +218,10 @@ export class Leading extends RoleHost implements LeaderHost {
     learner: LearnerOwner,
     sessionHi: number,
     sessionLo: number,
-    zxid: number,
+    claim: SessionClaim,
     answer: (isItsOwn: boolean) => void,
   ): void {
-    answer(this.order?.isKeptBy(learner, sessionHi, sessionLo, zxid) ?? false);
+    answer(this.order?.isKeptBy(learner, sessionHi, sessionLo, claim) ?? false);
   }
 
   onTouch(sessionHi: number, sessionLo: number, timeoutMs: number): void {

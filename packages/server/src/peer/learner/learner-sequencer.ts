@@ -12,7 +12,7 @@ import { Since } from '../../zab/declaration.ts';
 import type { Learner } from '../../zab/learner/learner.ts';
 import { isMoveRecord } from '../../zab/move-record.ts';
 import type { Proposal } from '../../zab/proposal.ts';
-import type { CommitSink } from '../../zab/zab-host.ts';
+import type { CommitSink, SessionClaim } from '../../zab/zab-host.ts';
 import type {
   ClientConnection,
   ClientSession,
@@ -41,6 +41,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
   readonly keepsBodies: boolean;
   /** Whether the leader is told which sessions were kept during a change of leader. */
   readonly #claimsKept: boolean;
+  readonly movesSessions: boolean;
   readonly isReadOnly = false;
   readonly isAlone = false;
   readonly sessionTracker = null;
@@ -69,6 +70,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
   constructor(server: Server, client: OrderClient, learner: Learner, leaderVersion: number) {
     this.keepsBodies = leaderVersion > 0;
     this.#claimsKept = leaderVersion >= Since.KEPT_SESSIONS;
+    this.movesSessions = leaderVersion >= Since.TICKETS;
     this.#hasLease = leaderVersion >= Since.LEASES;
     this.#server = server;
     this.#client = client;
@@ -98,9 +100,10 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
   }
 
   revalidate(connection: ClientConnection, hi: number, lo: number, timeoutMs: number): void {
-    this.observers?.take(hi, lo);
+    // A ticket proves nothing until the leader has answered.
+    if (connection.ticket === null) this.observers?.take(hi, lo);
     this.#revalidations.push({ connection, hi, lo, timeoutMs });
-    this.#learner.revalidate(hi, lo, timeoutMs);
+    this.#learner.revalidate(hi, lo, timeoutMs, connection.ticket);
   }
 
   /**
@@ -111,16 +114,20 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
     this.touch(session);
     if (!this.#claimsKept) return;
     session.isDoubtful = true;
-    this.keepFor(session.hi, session.lo, zxid, (isOurs) => {
+    this.offer(session.hi, session.lo, { zxid, ticket: null }, (isOurs) => {
       session.isDoubtful = false;
       if (!isOurs) session.connection?.closeNow();
     });
   }
 
-  /** Reports a kept session; `answer` gets false if another server owns it now. */
-  keepFor(hi: number, lo: number, zxid: number, answer: (isItsOwn: boolean) => void): void {
+  mayOffer({ hi, lo }: ClientSession): boolean {
+    return !this.isContested(hi, lo);
+  }
+
+  /** Also reports a kept session; `answer` gets false if another server owns it now. */
+  offer(hi: number, lo: number, claim: SessionClaim, answer: (isItsOwn: boolean) => void): void {
     this.#kept.set(keyOf(hi, lo), answer);
-    this.#learner.handOver?.sayKept(hi, lo, zxid);
+    this.#learner.handOver?.sayKept(hi, lo, claim);
   }
 
   /** Whether the leader has yet to answer a claim or a revalidation of the session. */
@@ -129,16 +136,21 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
     return this.#revalidations.some((asked) => asked.hi === hi && asked.lo === lo);
   }
 
-  /** Calls back once this server has applied everything that the leader has proposed so far. */
   catchUp(then: () => void): void {
     this.awaitSync(then);
     this.#learner.forward(new CurrentRequest().set(0, 0, 0, OpCode.sync, EMPTY_BYTES, 0, 0, []));
   }
 
   /** Revalidates a session that moves to one of our observers. `answer` gets the result. */
-  revalidateFor(hi: number, lo: number, timeoutMs: number, answer: (valid: boolean) => void): void {
+  revalidateFor(
+    hi: number,
+    lo: number,
+    timeoutMs: number,
+    answer: (valid: boolean) => void,
+    ticket: Uint8Array | null = null,
+  ): void {
     this.#revalidations.push({ hi, lo, answer });
-    this.#learner.revalidate(hi, lo, timeoutMs);
+    this.#learner.revalidate(hi, lo, timeoutMs, ticket);
   }
 
   /** Call before forwarding the sync of an observer's client. `answer` is called in sync order. */
@@ -203,7 +215,9 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
       asked.answer(valid);
       return;
     }
-    if (!valid) this.observers?.remove(hi, lo);
+    const hasTicket = asked.connection.ticket !== null;
+    if (!valid && !hasTicket) this.observers?.remove(hi, lo);
+    if (valid && hasTicket) this.observers?.take(hi, lo);
     this.#client.onRevalidated(asked.connection, hi, lo, asked.timeoutMs, valid);
   }
 

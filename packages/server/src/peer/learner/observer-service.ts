@@ -12,7 +12,13 @@ import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';
 import { ObserverMaster, type ObserverMasterHost } from '../../zab/leader/observer-master.ts';
 import type { Learner } from '../../zab/learner/learner.ts';
 import type { ForwardedRequest } from '../../zab/packet.ts';
-import type { HistoryStream, LearnerOwner, SnapshotStream, SyncKind } from '../../zab/zab-host.ts';
+import type {
+  HistoryStream,
+  LearnerOwner,
+  SessionClaim,
+  SnapshotStream,
+  SyncKind,
+} from '../../zab/zab-host.ts';
 import type { QuorumLink } from '../member/peer-links.ts';
 import type { RoleHost } from '../member/role-host.ts';
 import type { LearnerSequencer } from './learner-sequencer.ts';
@@ -165,32 +171,42 @@ export class ObserverService implements ObserverMasterHost {
     sessionLo: number,
     timeoutMs: number,
     answer: (valid: boolean) => void,
+    ticket: Uint8Array | null,
   ): void {
     this.#role.server.stats.revalidateCount++;
-    this.sessions.claim(learner as LearnerHandler, sessionHi, sessionLo);
-    // The leader would attribute further requests from the old connection to the new owner.
-    const { clients } = this.#role.parts;
-    clients.sessions.find(sessionHi, sessionLo)?.connection?.closeNow();
-    this.#order.revalidateFor(sessionHi, sessionLo, timeoutMs, answer);
+    const assign = (): void => {
+      this.sessions.claim(learner as LearnerHandler, sessionHi, sessionLo);
+      // The leader would attribute further requests from the old connection to the new owner.
+      const { clients } = this.#role.parts;
+      clients.sessions.find(sessionHi, sessionLo)?.connection?.closeNow();
+    };
+    // The observer has verified a password, but only the leader can verify a ticket.
+    if (ticket === null) assign();
+    const onAnswer = (valid: boolean): void => {
+      const isStillThere = this.master.handlers.has((learner as LearnerHandler).link.id);
+      if (valid && ticket !== null && isStillThere) assign();
+      answer(valid);
+    };
+    this.#order.revalidateFor(sessionHi, sessionLo, timeoutMs, onAnswer, ticket);
   }
 
   onKeptSession(
     learner: LearnerOwner,
     hi: number,
     lo: number,
-    zxid: number,
+    claim: SessionClaim,
     answer: (isItsOwn: boolean) => void,
   ): void {
     const observer = learner as LearnerHandler;
     const own = this.#role.parts.clients.sessions.find(hi, lo);
     const isTaken = (own !== undefined && !own.hasMoved) || this.#order.isContested(hi, lo);
     // With a zxid, the leader decides. Our table may name an owner that the session has left.
-    if (isTaken || (!this.sessions.keep(observer, hi, lo) && zxid === ZXID_NONE)) {
+    if (isTaken || (!this.sessions.keep(observer, hi, lo) && claim.zxid === ZXID_NONE)) {
       answer(false);
       return;
     }
     own?.connection?.closeNow();
-    this.#order.keepFor(hi, lo, zxid, (isItsOwn) => {
+    this.#order.offer(hi, lo, claim, (isItsOwn) => {
       const isStillThere = this.master.handlers.has(observer.link.id);
       if (isItsOwn && isStillThere && !this.#order.isContested(hi, lo)) {
         this.sessions.claim(observer, hi, lo);

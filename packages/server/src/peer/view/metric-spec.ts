@@ -16,6 +16,7 @@ export interface MetricView {
   readonly mode: string;
   readonly isEnsemble: boolean;
   readonly connectionCount: number;
+  readonly movableCount: number;
   readonly znodeCount: number;
   readonly watchCount: number;
   readonly approximateDataBytes: number;

@@ -153,6 +153,16 @@ const OWN_METRICS: readonly MetricSpec[] = [
     'Client requests to resume an existing session',
     (s) => s.connectionRevalidateCount,
   ),
+  gauge(
+    'zabra_movable_connections',
+    'Client connections that a planned stop would move instead of closing',
+    (v) => v.movableCount,
+  ),
+  counter(
+    'zabra_arrived_connections',
+    'Connections that a proxy has moved to this server',
+    (s) => s.arrivalCount,
+  ),
   counter('revalidate_count', 'Sessions revalidated for learners', (s) => s.revalidateCount),
   counter(
     'sessionless_connections_expired',

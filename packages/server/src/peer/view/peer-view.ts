@@ -203,6 +203,10 @@ export class PeerView implements AdminView, MetricView {
     return this.#clients.connectionCount;
   }
 
+  get movableCount(): number {
+    return this.#clients.proxied.movableCount;
+  }
+
   get uptimeMs(): number {
     return this.#servingSinceMs < 0 ? 0 : this.server.nowMs() - this.#servingSinceMs;
   }

@@ -103,12 +103,17 @@ export class Checkers {
 
   onSent(from: Endpoint, sidOf: (host: string) => number, bytes: Uint8Array): void {
     const { port } = from.connection.acceptor;
-    if (from === from.connection.acceptor && CLIENT_PORTS.some((one) => one === port)) {
+    const isFromMember = !Number.isNaN(sidOf(from.host));
+    if (
+      isFromMember &&
+      from === from.connection.acceptor &&
+      CLIENT_PORTS.some((one) => one === port)
+    ) {
       if (!this.hasIoThreads) this.#leaderless.onSentToClient(sidOf(from.host), bytes);
       this.clientWire.onSent(from, sidOf(from.host), bytes);
     }
     // Traffic to and from non-members is not checked.
-    if (Number.isNaN(sidOf(from.host)) || Number.isNaN(sidOf(from.other.host))) return;
+    if (!isFromMember || Number.isNaN(sidOf(from.other.host))) return;
     if (from === from.connection.acceptor && port === OBSERVER_MASTER_PORT) {
       this.clientWire.onObserving(sidOf(from.other.host), sidOf(from.host));
     }

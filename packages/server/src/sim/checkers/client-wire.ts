@@ -7,6 +7,7 @@
  */
 
 import { JuteReader, OpCode, readConnectResponse, Xid } from '@zabra/protocol';
+import { PROXY_XID } from '../../peer/api/proxy-frames.ts';
 import { DEAF, type Endpoint } from '../world/sim-net.ts';
 import { sessionKey, type Txn } from './txn.ts';
 import { expectThat } from './violation.ts';
@@ -152,8 +153,8 @@ export class ClientWire {
 
   #onGreeted(line: ClientLine, sid: number, r: JuteReader): void {
     if (!RESPONSE_BYTES.includes(r.remaining())) return;
-    const { timeoutMs, sessionHi, sessionLo, readOnly } = readConnectResponse(r);
-    if (timeoutMs === 0 || readOnly === true) return;
+    const { protocolVersion, timeoutMs, sessionHi, sessionLo, readOnly } = readConnectResponse(r);
+    if (protocolVersion === PROXY_XID || timeoutMs === 0 || readOnly === true) return;
     const greetedMs = line.endpoint.connection.net.clock.nowUs / 1000;
     Object.assign(line, { sid, timeoutMs, greetedMs, session: sessionKey(sessionHi, sessionLo) });
   }

@@ -72,6 +72,7 @@ const WRITES: ReadonlySet<number> = new Set([
   OpCode.multi,
   OpCode.reconfig,
 ]);
+const TREELESS: ReadonlySet<number> = new Set([OpCode.addWatch, OpCode.whoAmI]);
 
 /** One client process with its session. */
 interface Record {
@@ -278,7 +279,7 @@ export class Sessions {
     const { path, zxid, code } = request;
     const where = () => `${record.name}: ${describe(request)} at ${zxidToHex(zxid)}`;
     // Any request of a closing session may be refused.
-    if (code === ErrorCode.SESSIONEXPIRED) return;
+    if (code === ErrorCode.SESSIONEXPIRED || TREELESS.has(request.op)) return;
     if (request instanceof SyncRequest) {
       expectThat(code === ErrorCode.OK && request.reply === path, READ, where);
       expectThat(zxid >= seenZxid, SYNC, () => `${where()}, after ${zxidToHex(seenZxid)} was seen`);

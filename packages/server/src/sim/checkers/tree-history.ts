@@ -43,6 +43,8 @@ class PathHistory {
 }
 
 export class TreeHistory {
+  /** The triggers of all paths, in zxid order. */
+  readonly triggers: (Trigger & { readonly path: string })[] = [];
   readonly #paths = new Map<string, PathHistory>();
 
   /** The znode now; null when there is none. */
@@ -88,7 +90,9 @@ export class TreeHistory {
   }
 
   trigger(path: string, zxid: number, kind: TriggerKind): void {
-    this.#history(path).triggers.push({ zxid, kind });
+    const trigger = { zxid, kind, path };
+    this.#history(path).triggers.push(trigger);
+    this.triggers.push(trigger);
   }
 
   changeChild(parent: string, zxid: number, name: string, isAdded: boolean): void {

@@ -23,7 +23,7 @@ const TRIGGERS: { readonly [kind in WatchKindName]: readonly TriggerKind[] } = {
   child: ['children', 'deleted'],
 };
 
-const TRIGGER_BY_EVENT: ReadonlyMap<number, TriggerKind> = new Map([
+export const TRIGGER_BY_EVENT: ReadonlyMap<number, TriggerKind> = new Map([
   [EventType.NODE_CREATED, 'created'],
   [EventType.NODE_DELETED, 'deleted'],
   [EventType.NODE_DATA_CHANGED, 'changed'],

@@ -16,13 +16,22 @@ export class Pinger implements EndpointOwner {
   lostAfterUs = -1;
   readonly sid: number;
   readonly #world: SimWorld;
+  readonly #host: string;
   readonly #timeoutMs: number;
   readonly #everyUs: number;
   #endpoint: Endpoint | null = null;
   /** When the server last answered on this connection; -1 if it has not. */
   #answeredUs = -1;
 
-  constructor(world: SimWorld, sid: number, timeoutMs: number, everyUs: number) {
+  /** It connects to the member `sid`, or to a proxy on `host`. */
+  constructor(
+    world: SimWorld,
+    sid: number,
+    timeoutMs: number,
+    everyUs: number,
+    host = hostOf(sid),
+  ) {
+    this.#host = host;
     this.#world = world;
     this.sid = sid;
     this.#timeoutMs = timeoutMs;
@@ -58,7 +67,7 @@ export class Pinger implements EndpointOwner {
   }
 
   #dial(): void {
-    this.#endpoint = this.#world.net.dial(HOST, hostOf(this.sid), CLIENT_PORT, this);
+    this.#endpoint = this.#world.net.dial(HOST, this.#host, CLIENT_PORT, this);
   }
 
   #pingLater(endpoint: Endpoint | null): void {

@@ -31,11 +31,22 @@ export class Resident implements ClientObserver {
   disconnectCount = 0;
   /** Whether it has ever sent a request. */
   isBusy = false;
+  /** Also receives what the client sees. */
+  listener: ClientObserver | null = null;
   readonly #world: ResidentWorld;
+  readonly #serverHost: string;
   readonly #operations: Operations;
   #client: SimClient;
 
-  constructor(world: ResidentWorld, id: number, sid: number, timeoutMs: number) {
+  /** It connects to the member `sid`, or to a proxy on `host`. */
+  constructor(
+    world: ResidentWorld,
+    id: number,
+    sid: number,
+    timeoutMs: number,
+    host = hostOf(sid),
+  ) {
+    this.#serverHost = host;
     this.id = id;
     this.sid = sid;
     this.timeoutMs = timeoutMs;
@@ -43,6 +54,10 @@ export class Resident implements ClientObserver {
     this.#operations = new Operations(world.prng.fork(), world.workload);
     this.#client = this.#newClient();
     this.#client.start();
+  }
+
+  get host(): string {
+    return `10.0.1.${this.id}`;
   }
 
   get session(): string {
@@ -74,15 +89,18 @@ export class Resident implements ClientObserver {
 
   onSubmitted(client: SimClient, request: Request): void {
     this.#world.sessions.onSubmitted(client, request);
+    this.listener?.onSubmitted(client, request);
   }
 
   onReply(client: SimClient, request: Request): void {
     this.#world.sessions.onReply(client, request);
     this.#operations.onReply(request);
+    this.listener?.onReply(client, request);
   }
 
   onEvent(...event: Parameters<ClientObserver['onEvent']>): void {
     this.#world.sessions.onEvent(...event);
+    this.listener?.onEvent(...event);
   }
 
   onState(...[client, state, reason]: Parameters<ClientObserver['onState']>): void {
@@ -92,6 +110,7 @@ export class Resident implements ClientObserver {
     this.isConnected = isConnected(state);
     if (this.isConnected) sessions.onConnected(client);
     else sessions.onDisconnected(client, reason);
+    this.listener?.onState(client, state, reason);
     if (!isOver(state)) return;
     sessions.onOver(client);
     clock.after(1, () => {
@@ -102,7 +121,7 @@ export class Resident implements ClientObserver {
 
   #newClient(): SimClient {
     const options = {
-      servers: [{ host: hostOf(this.sid), port: CLIENT_PORT }],
+      servers: [{ host: this.#serverHost, port: CLIENT_PORT }],
       chroot: '',
       sessionTimeoutMs: this.timeoutMs,
       readOnly: false,
@@ -111,7 +130,7 @@ export class Resident implements ClientObserver {
       requestBytesMax: FRAME_BYTES_MAX,
       replyBytesMax: FRAME_BYTES_MAX,
     };
-    const client = new SimClient(this.id, `10.0.1.${this.id}`, this.#world, options, this);
+    const client = new SimClient(this.id, this.host, this.#world, options, this);
     this.#world.sessions.add(client);
     return client;
   }

@@ -130,7 +130,7 @@ export class Stage {
   /** Starts the servers. Each gets a busy and an idle client, and some get a pinger. */
   open(isIdle = false): void {
     const { prng, plan } = this;
-    const world = this.#world;
+    const world = this.world;
     this.recover();
     const drawTimeoutMs = () => plan.tickTimeMs * prng.pick(TIMEOUT_TICKS);
     for (const sid of this.sids) {
@@ -154,14 +154,14 @@ export class Stage {
   openForResidents(): void {
     this.recover(0);
     for (const sid of this.sids) {
-      const resident = new Resident(this.#world, sid, sid, 4 * this.plan.tickTimeMs);
+      const resident = new Resident(this.world, sid, sid, 4 * this.plan.tickTimeMs);
       this.residents.push(resident);
       resident.work(WORK_US / 4);
     }
     this.recover(0);
   }
 
-  get #world(): ResidentWorld {
+  get world(): ResidentWorld {
     const { clock, net, prng, plan, ensemble } = this;
     const { sessions } = ensemble.checkers;
     return { clock, net, prng, sessions, trace: this.#trace, workload: plan.workload };
@@ -176,7 +176,7 @@ export class Stage {
     if (localSessions !== 'none') return this.nowMs;
     const timeoutMs = 2 * tickTimeMs;
     const open = (sid: number) =>
-      new Resident(this.#world, MORTAL_ID + this.#mortalCount++, sid, timeoutMs);
+      new Resident(this.world, MORTAL_ID + this.#mortalCount++, sid, timeoutMs);
     const mortals = this.sids.map(open);
     this.runUntil(() => mortals.every(({ isConnected }) => isConnected), RECOVERY_MS_MAX);
     for (const mortal of mortals) mortal.vanish();

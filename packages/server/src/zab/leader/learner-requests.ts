@@ -6,7 +6,8 @@
  * - PING lists the sessions that were recently active on the learner.
  */
 
-import { type Id, JuteReader, OpCode, PacketType, packetName } from '@zabra/protocol';
+import { copyBytes, type Id, JuteReader, OpCode, PacketType, packetName } from '@zabra/protocol';
+import { Since } from '../declaration.ts';
 import { decodeStamp, REPORT_BYTES, readReport, STAMPS_PER_MS } from '../heartbeat.ts';
 import { OwnPacket } from '../own-packets.ts';
 import type { ForwardedRequest, Packet } from '../packet.ts';
@@ -22,6 +23,7 @@ const REVALIDATE_BYTES = 12;
 const HEADROOM_OLD_BYTES = 12;
 const HEADROOM_BYTES = 20;
 const TOUCH_BYTES = 12;
+const TICKET_BYTES = 32;
 /** The limit on a learner's unanswered syncs, which is more than its clients may have in flight. */
 const SYNCS_MAX = 65536;
 const NO_IDENTITIES: readonly Id[] = [];
@@ -191,7 +193,7 @@ export class LearnerRequests {
     const { hi, lo } = r;
     const timeoutMs = r.int();
     const answer = (valid: boolean): void => handler.sayValid(hi, lo, valid);
-    this.#host.onRevalidate(handler, hi, lo, timeoutMs, answer);
+    this.#host.onRevalidate(handler, hi, lo, timeoutMs, answer, ticketIn(handler, r));
   }
 
   #onKeptSession(handler: LearnerHandler, { zxid, buffer, start, end }: Packet): void {
@@ -203,6 +205,11 @@ export class LearnerRequests {
     r.long();
     const { hi, lo } = r;
     const answer = (valid: boolean): void => handler.sayValid(hi, lo, valid);
-    this.#host.onKeptSession(handler, hi, lo, zxid, answer);
+    this.#host.onKeptSession(handler, hi, lo, { zxid, ticket: ticketIn(handler, r) }, answer);
   }
+}
+
+function ticketIn(handler: LearnerHandler, r: JuteReader): Uint8Array | null {
+  if (!handler.has(Since.TICKETS) || r.remaining() !== TICKET_BYTES) return null;
+  return copyBytes(r.buffer, r.position, r.position + TICKET_BYTES);
 }

@@ -19,7 +19,7 @@ import {
 import { Since } from '../declaration.ts';
 import { OwnPacket, type Slack } from '../own-packets.ts';
 import type { Packet } from '../packet.ts';
-import type { LearnerHost, PacketLink } from '../zab-host.ts';
+import type { LearnerHost, PacketLink, SessionClaim } from '../zab-host.ts';
 import type { LearnerHistory, Outcome } from './learner-history.ts';
 
 const INT_BYTES = 4;
@@ -75,9 +75,10 @@ export class LearnerHandOver {
   }
 
   /** See `LeaderHost.onKeptSession`. `LearnerHost.onRevalidated` gets the reply. */
-  sayKept(sessionHi: number, sessionLo: number, zxid: number): void {
+  sayKept(sessionHi: number, sessionLo: number, { zxid, ticket }: SessionClaim): void {
     const w = new JuteWriter(LONG_BYTES);
     w.long(sessionHi, sessionLo);
+    if (ticket !== null) w.raw(ticket, 0, ticket.length);
     this.#link.sendRange(OwnPacket.KEPT_SESSION, zxid, w.buffer, 0, w.position);
   }
 

@@ -195,11 +195,17 @@ export class LearnerTraffic {
     this.#link.send(PacketType.REQUEST, ZXID_NONE, w.buffer.subarray(0, w.position), auth);
   }
 
-  revalidate(sessionHi: number, sessionLo: number, timeoutMs: number): void {
+  revalidate(
+    sessionHi: number,
+    sessionLo: number,
+    timeoutMs: number,
+    ticket: Uint8Array | null,
+  ): void {
     const w = this.#request;
     w.reset();
     w.long(sessionHi, sessionLo);
     w.int(timeoutMs);
+    if (ticket !== null) w.raw(ticket, 0, ticket.length);
     this.#link.sendRange(PacketType.REVALIDATE, ZXID_NONE, w.buffer, 0, w.position);
   }
 

@@ -283,8 +283,13 @@ export class Learner {
   }
 
   /** Asks whether a session that is moving here is alive. `onRevalidated` gets the reply. */
-  revalidate(sessionHi: number, sessionLo: number, timeoutMs: number): void {
-    this.#traffic?.revalidate(sessionHi, sessionLo, timeoutMs);
+  revalidate(
+    sessionHi: number,
+    sessionLo: number,
+    timeoutMs: number,
+    ticket: Uint8Array | null = null,
+  ): void {
+    this.#traffic?.revalidate(sessionHi, sessionLo, timeoutMs, ticket);
   }
 
   #storeCurrentEpoch(): void {

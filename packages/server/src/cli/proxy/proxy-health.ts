@@ -1,0 +1,82 @@
+/**
+ * Serves the proxy's `/live`, `/ready` and `/metrics`. Readiness does not depend on the members:
+ * without them, a client of the proxy fails as it would on its own, and its pod stays in service.
+ */
+
+import type http from 'node:http';
+import { formatHostPort, type HostPort } from '@zabra/protocol';
+import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client';
+import { boundedServer } from '../../admin/bounded-server.ts';
+import type { LogSink } from '../../io/logging/log-lines.ts';
+import { listenAt } from '../../io/net/listening.ts';
+import type { LogLevel } from '../../peer/api/ready.ts';
+import type { ProxyStatus, ZooKeeperProxy } from '../../proxy/proxy.ts';
+
+const LIMITS = { requestMsMax: 3000, stillMsMax: 10_000 };
+
+type Spec = readonly [name: string, help: string, valueOf: (status: ProxyStatus) => number];
+
+const COUNTERS: readonly Spec[] = [
+  ['connections_total', 'Connections accepted from clients', (s) => s.counts.connections],
+  [
+    'disconnections_total',
+    'Connections that a member closed, or that no member accepted',
+    (s) => s.counts.disconnections,
+  ],
+  ['moves_total', 'Connections moved to another member', (s) => s.counts.moves],
+  ['undone_moves_total', 'Moves that paused a client and were undone', (s) => s.counts.undoneMoves],
+  ['pause_seconds_total', 'Time for which moves held requests', (s) => s.counts.pauseMs / 1000],
+];
+const GAUGES: readonly Spec[] = [
+  ['movable_connections', 'Open connections to members that support moves', (s) => s.movableCount],
+  ['pause_max_seconds', 'The longest pause of a move so far', (s) => s.counts.pauseMsMax / 1000],
+];
+
+export async function serveHealth(
+  at: HostPort,
+  members: readonly HostPort[],
+  proxy: ZooKeeperProxy,
+  log: LogSink,
+): Promise<void> {
+  const say = (level: LogLevel, message: string): void =>
+    log([{ level, thread: 'main', source: 'Proxy', message }]);
+  const registry = new Registry();
+  collectDefaultMetrics({ register: registry });
+  const answer = async (request: http.IncomingMessage, response: http.ServerResponse) => {
+    const send = (code: number, text: string, type = 'text/plain'): void =>
+      void response
+        .writeHead(code, { 'Content-Type': type, 'Cache-Control': 'no-store' })
+        .end(text);
+    const [path] = (request.url ?? '').split('?', 1);
+    const status = proxy.status();
+    if (path === '/metrics') {
+      const all = Registry.merge([registry, registryOf(status, members)]);
+      send(200, await all.metrics(), all.contentType);
+    } else if (path === '/live' || (path === '/ready' && status.isListening)) send(200, 'ok\n');
+    else if (path === '/ready') send(503, 'The proxy is not listening for clients\n');
+    else send(404, 'Not found; the endpoints are /live /ready /metrics\n');
+  };
+  const server = boundedServer({ ...LIMITS, onError: (message) => say('warn', message) }, answer);
+  const { port } = await listenAt(server, at).catch(({ message }: Error) => {
+    const what = `Cannot listen on ${formatHostPort(at)}: ${message}`;
+    throw new Error(`${what}. Choose another address with --health`);
+  });
+  say('info', `Serving health checks on ${formatHostPort({ host: at.host, port })}`);
+}
+
+function registryOf(status: ProxyStatus, members: readonly HostPort[]): Registry {
+  const registry = new Registry();
+  const about = (name: string, help: string) => {
+    return { name: `zabra_proxy_${name}`, help, registers: [registry] };
+  };
+  for (const [name, help, valueOf] of COUNTERS) new Counter(about(name, help)).inc(valueOf(status));
+  for (const [name, help, valueOf] of GAUGES) new Gauge(about(name, help)).set(valueOf(status));
+  const open = new Gauge({
+    ...about('member_connections', 'Open connections to each member'),
+    labelNames: ['member'],
+  });
+  for (const [index, member] of members.entries()) {
+    open.set({ member: formatHostPort(member) }, status.connectionCounts[index] ?? 0);
+  }
+  return registry;
+}

@@ -1,0 +1,74 @@
+/** `zabra proxy`: parses the arguments. `proxy-process.ts` runs the proxy. */
+
+import { parseConnectString } from '@zabra/client/session';
+import {
+  type HostPort,
+  isEveryHost,
+  isSameHost,
+  isSamePlace,
+  placeKey,
+  unbracketed,
+} from '@zabra/protocol';
+import type { Command } from 'commander';
+import { newCommand, withExamples } from '../terminal/examples.ts';
+import { EXIT_INVALID, endWith } from '../terminal/exit.ts';
+import { SECURE_OPTION } from '../terminal/session-options.ts';
+import { runProxy } from './proxy-process.ts';
+
+interface ProxyFlags {
+  readonly listen: string;
+  readonly health?: string;
+  readonly secure?: boolean;
+}
+
+const PORT_MAX = 65_535;
+
+export function proxyCommand(): Command {
+  const program = newCommand(
+    'zabra proxy',
+    'Run beside an application, and keep its clients connected while the members restart',
+  )
+    .argument('<servers>', 'All members that serve clients, as host:port,host:port')
+    .option('--listen <host:port>', 'Address for the clients', '127.0.0.1:2181')
+    .option('--health <host:port>', 'Serve /live, /ready and /metrics at this address')
+    .option(...SECURE_OPTION)
+    .action((servers: string, flags: ProxyFlags) =>
+      endWith(EXIT_INVALID, () => {
+        const listen = addressOf('--listen', flags.listen);
+        const health = flags.health === undefined ? null : addressOf('--health', flags.health);
+        const members = membersOf(servers, listen);
+        return runProxy({ listen, members, health, isSecure: flags.secure === true });
+      }),
+    );
+  return withExamples(program, [
+    'zabra proxy zk1:2181,zk2:2181,zk3:2181',
+    'zabra proxy --secure --health 0.0.0.0:2179 zk1:2281,zk2:2281,zk3:2281',
+  ]);
+}
+
+function addressOf(option: string, text: string): HostPort {
+  const [, host = '', port = ''] = /^(\[.+\]|[^:\s]+):(\d{1,5})$/.exec(text.trim()) ?? [];
+  if (host !== '' && Number(port) <= PORT_MAX)
+    return { host: unbracketed(host), port: Number(port) };
+  throw new Error(`Cannot use ${option} "${text}": expected host:port, such as 127.0.0.1:2181`);
+}
+
+function membersOf(servers: string, listen: HostPort): HostPort[] {
+  const refuse = (why: string): never => {
+    throw new Error(`Cannot use the servers "${servers}": ${why}`);
+  };
+  const target = parseConnectString(servers);
+  if (typeof target === 'string') return refuse(target);
+  if (target.chroot !== '') refuse(`put the path in the application's connect string instead`);
+  if (target.servers.some((server) => isOwnAddress(server, listen))) {
+    refuse('the proxy would connect to itself. Choose another address with --listen');
+  }
+  return [...new Map(target.servers.map((server) => [placeKey(server), server])).values()];
+}
+
+function isOwnAddress(server: HostPort, listen: HostPort): boolean {
+  const isLocal = ({ host }: HostPort): boolean =>
+    isEveryHost(host) || ['localhost', '127.0.0.1'].some((name) => isSameHost(host, name));
+  const isHere = isLocal(server) && isLocal(listen);
+  return isSamePlace(server, listen) || (isHere && server.port === listen.port);
+}

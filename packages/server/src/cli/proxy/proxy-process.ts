@@ -1,0 +1,63 @@
+/**
+ * Connects the proxy's state machine to real sockets, with the event loop of a server. The first
+ * SIGTERM or SIGINT starts a graceful stop, and a second one ends the process immediately.
+ */
+
+import { randomInt } from 'node:crypto';
+import process from 'node:process';
+import type { HostPort } from '@zabra/protocol';
+import { PLAIN_LOG, ServerLog } from '../../daemon/server-log.ts';
+import { systemClock } from '../../io/clock.ts';
+import { Loop } from '../../io/loop.ts';
+import { SocketGate } from '../../io/net/socket-gate.ts';
+import { openFileMax } from '../../io/open-files.ts';
+import { type ProxyConfig, ZooKeeperProxy } from '../../proxy/proxy.ts';
+import { sayAside } from '../terminal/exit.ts';
+import { memberTls } from './member-tls.ts';
+
+export interface ProxyOptions extends ProxyConfig {
+  readonly health: HostPort | null;
+  readonly isSecure: boolean;
+}
+
+const SEED_MAX = 2 ** 32;
+
+export async function runProxy(options: ProxyOptions): Promise<void> {
+  const { write: log } = new ServerLog(PLAIN_LOG);
+  const preface = memberTls(options.isSecure);
+  const gate = new SocketGate(openFileMax(), log);
+  const machine = new ZooKeeperProxy(options, randomInt(SEED_MAX));
+  if (options.health !== null) {
+    const { serveHealth } = await import('./proxy-health.ts');
+    await serveHealth(options.health, options.members, machine, log);
+  }
+  const loop = new Loop({
+    machine,
+    disk: { submit: () => undefined },
+    configs: null,
+    sasl: null,
+    clock: systemClock,
+    network: {
+      clientBacklog: 0,
+      clientKeepAlive: true,
+      linkKeepAlive: true,
+      sharedReads: true,
+      prefaces: preface === null ? {} : { quorum: preface },
+      gate,
+    },
+    onEvents: log,
+    onExit: ({ code, reason }) => {
+      if (code !== 0) sayAside(reason);
+      process.exit(code);
+    },
+  });
+  let isStopping = false;
+  for (const signal of ['SIGTERM', 'SIGINT'] as const) {
+    process.on(signal, () => {
+      if (isStopping) process.exit(0);
+      isStopping = true;
+      loop.stop();
+    });
+  }
+  loop.start();
+}

@@ -1,0 +1,92 @@
+/** Handles the control frames of the connections that come through `zabra proxy` (ADR 58). */
+
+import { type ConnectRequest, copyBytes, JuteReader } from '@zabra/protocol';
+import { Control, PROXY_XID, ProxyVersion } from '../api/proxy-frames.ts';
+import { Arrivals } from './arrivals.ts';
+import type { ClientConnection } from './client-connection.ts';
+import type { ClientConnections } from './client-connections.ts';
+import { Departures } from './departures.ts';
+import type { RequestParts } from './request-parts.ts';
+import type { Requests, SessionOpener } from './requests.ts';
+
+/** Far more than a challenge needs. It is copied into the state. */
+const CHALLENGE_BYTES_MAX = 256;
+
+export class ProxiedClients {
+  readonly arrivals: Arrivals;
+  readonly departures: Departures;
+  readonly #connections: ClientConnections;
+  readonly #reader = new JuteReader();
+
+  constructor(parts: RequestParts, requests: Requests) {
+    this.arrivals = new Arrivals(parts, requests);
+    this.departures = new Departures(parts, requests);
+    this.#connections = parts.connections;
+  }
+
+  /** The server is stopping: it asks the proxies to move their connections, and takes no more. */
+  evacuate(): void {
+    this.arrivals.isClosed = true;
+    for (const connection of this.#connections.values()) this.departures.evacuate(connection);
+  }
+
+  /** Returns false if the request begins an ordinary handshake. */
+  takes(connection: ClientConnection, { protocolVersion }: ConnectRequest): boolean {
+    connection.isProxied = protocolVersion === ProxyVersion.PROXIED;
+    if (protocolVersion === ProxyVersion.ARRIVING) this.arrivals.onConnect(connection);
+    // Its proxy tries another member.
+    else if (connection.isProxied && this.arrivals.isClosed) connection.closeNow();
+    return connection.state !== 'new';
+  }
+
+  /** Takes the leader's answers to the claims of arriving connections from the `handshake`. */
+  around(handshake: SessionOpener): SessionOpener {
+    return {
+      onCreated: (connection, result) => handshake.onCreated(connection, result),
+      onRevalidated: (connection, hi, lo, timeoutMs, isValid) => {
+        if (this.arrivals.has(connection)) this.arrivals.onClaimed(connection, isValid);
+        else handshake.onRevalidated(connection, hi, lo, timeoutMs, isValid);
+      },
+    };
+  }
+
+  /** The number of sessions that a planned stop would move. */
+  get movableCount(): number {
+    let count = 0;
+    for (const connection of this.#connections.values()) {
+      if (connection.state === 'open' && this.departures.isMovable(connection)) count++;
+    }
+    return count;
+  }
+
+  /** Returns false if reading from the connection must stop. */
+  onFrame(connection: ClientConnection, buffer: Uint8Array, start: number, end: number): boolean {
+    const r = this.#reader.reset(buffer, start, end);
+    const [xid, kind, number] = [r.int(), r.int(), r.int()];
+    const isLong = kind === Control.EXPORT && r.remaining() > CHALLENGE_BYTES_MAX;
+    if (r.failed || xid !== PROXY_XID || isLong) {
+      const message = `Closing ${connection.address}: its proxy sent a malformed frame`;
+      this.#connections.fault(connection, message);
+      return false;
+    }
+    if (connection.state === 'arriving') {
+      if (kind === Control.STATE)
+        this.arrivals.onPart(connection, buffer.subarray(r.position, end));
+      else if (kind === Control.END) this.arrivals.onEnd(connection);
+      return connection.state === 'arriving';
+    }
+    const { departures } = this;
+    if (kind === Control.PROBE) connection.control(kind, number);
+    else if (kind === Control.UNDO) departures.onUndo(connection);
+    else if (kind === Control.STAY) departures.onStay(connection);
+    else if (kind === Control.EXPORT) {
+      departures.onExport(connection, number, copyBytes(buffer, r.position, end));
+    }
+    return true;
+  }
+
+  forget(connection: ClientConnection): void {
+    this.arrivals.forget(connection);
+    this.departures.forget(connection);
+  }
+}

@@ -1,0 +1,60 @@
+/** Holds what all connections of a proxy share: the members, the clock, the output and counters. */
+
+import { formatHostPort, type HostPort, type Prng } from '@zabra/protocol';
+import { type LogLevel, Ready } from '../peer/api/ready.ts';
+import { ProxySocket } from './proxy-socket.ts';
+
+export class ProxyCounts {
+  connections = 0;
+  /** Connections that a member closed, or that no member accepted. */
+  disconnections = 0;
+  moves = 0;
+  /** Attempts that paused a connection and were then undone. */
+  undoneMoves = 0;
+  /** The time for which moves have held requests, in total and at most. */
+  pauseMs = 0;
+  pauseMsMax = 0;
+}
+
+export class ProxyContext {
+  readonly ready = new Ready();
+  readonly counts = new ProxyCounts();
+  readonly members: readonly HostPort[];
+  readonly prng: Prng;
+  /** The connections to members, by ID. */
+  readonly links = new Map<number, ProxySocket>();
+  nowMs = 0;
+  #lastId = 0;
+  /** By member, what was last logged about it. */
+  readonly #noted = new Map<number, string>();
+
+  constructor(members: readonly HostPort[], prng: Prng) {
+    this.members = members;
+    this.prng = prng;
+  }
+
+  newSocket(lane: ProxySocket['lane']): ProxySocket {
+    return new ProxySocket(++this.#lastId, lane, this.ready);
+  }
+
+  dial(member: number): ProxySocket {
+    const link = this.newSocket('link');
+    this.links.set(link.id, link);
+    this.ready.dials.push({ output: link, kind: 'quorum', ...(this.members[member] as HostPort) });
+    return link;
+  }
+
+  nameOf(member: number): string {
+    return formatHostPort(this.members[member] as HostPort);
+  }
+
+  log(level: LogLevel, message: string): void {
+    this.ready.log(level, 'main', 'Proxy', message);
+  }
+
+  /** Logs a problem with a member once, until it changes. An empty message ends the problem. */
+  note(member: number, message: string): void {
+    if (message !== '' && this.#noted.get(member) !== message) this.log('warn', message);
+    this.#noted.set(member, message);
+  }
+}

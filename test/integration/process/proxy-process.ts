@@ -1,0 +1,84 @@
+/** ProxyProcess: runs `zabra proxy` as a child process, on ports that the system chooses. */
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import { programIn } from './releases.ts';
+import { ROOT, type ServerProcess } from './server-process.ts';
+import { waitFor } from './wait-for.ts';
+
+const DEADLINE_MS = 60_000;
+
+export class ProxyProcess implements AsyncDisposable {
+  port = 0;
+  healthPort = 0;
+  log = '';
+  readonly #child: ChildProcess;
+  readonly #exit: Promise<number | null>;
+
+  private constructor(args: readonly string[], environment: Readonly<Record<string, string>>) {
+    const env = { ...process.env, ...environment };
+    const child = spawn(process.execPath, [programIn(ROOT), 'proxy', ...args], { env });
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.on('data', (chunk: Buffer) => (this.log += chunk));
+    }
+    this.#child = child;
+    this.#exit = new Promise((resolve) => child.once('close', resolve));
+  }
+
+  static async start(
+    servers: string,
+    args: readonly string[] = [],
+    environment: Readonly<Record<string, string>> = {},
+  ): Promise<ProxyProcess> {
+    const any = '127.0.0.1:0';
+    const proxy = new ProxyProcess(
+      ['--listen', any, '--health', any, ...args, servers],
+      environment,
+    );
+    const portOf = (what: string) => new RegExp(`${what} on 127.0.0.1:(\\d+)`).exec(proxy.log)?.[1];
+    try {
+      proxy.port = Number(await waitFor('the proxy', DEADLINE_MS, () => portOf('Listening')));
+    } catch (error) {
+      await proxy.end('SIGKILL');
+      throw new Error(proxy.log, { cause: error });
+    }
+    proxy.healthPort = Number(portOf('checks'));
+    return proxy;
+  }
+
+  get pid(): number {
+    return this.#child.pid ?? -1;
+  }
+
+  get connectString(): string {
+    return `127.0.0.1:${this.port}`;
+  }
+
+  /** The values of the metric `zabra_proxy_NAME`, one for each set of labels. */
+  async metric(name: string): Promise<number[]> {
+    const text = await (await fetch(`http://127.0.0.1:${this.healthPort}/metrics`)).text();
+    const rows = text.matchAll(new RegExp(`^zabra_proxy_${name}(?:\\{.*\\})? (.+)$`, 'gm'));
+    return [...rows].map(([, value]) => Number(value));
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    this.#child.kill(signal);
+  }
+
+  end(signal: NodeJS.Signals): Promise<number | null> {
+    this.signal(signal);
+    return this.#exit;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.end('SIGKILL');
+  }
+}
+
+/** Stops and starts each server in turn, from the last to the first, as Kubernetes does. */
+export async function restartInTurn(servers: readonly ServerProcess[]): Promise<void> {
+  for (const server of servers.toReversed()) {
+    await server.end('SIGTERM');
+    server.start();
+    for (const one of servers) await one.waitUntilServing(DEADLINE_MS);
+  }
+}
