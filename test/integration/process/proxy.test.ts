@@ -119,6 +119,8 @@ describe('zabra proxy', { concurrency: 1 }, () => {
       await using zk = await connect(proxy.connectString);
       const stop = await keepWriting(zk, '/healthy');
       assert.equal(await askWord(proxy.port, 'ruok'), 'imok');
+      await (await connect(proxy.connectString)).close();
+      assert.deepEqual(await proxy.metric('disconnections_total'), [0]);
       const frames = ['ffffffff00000001', '0000000cffffa5b00000000400000001', '7fffffff00000001'];
       for (const hex of frames) {
         const raw = await RawClient.withSession(proxy.port);

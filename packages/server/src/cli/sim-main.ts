@@ -128,7 +128,8 @@ function describeMoves(total: ProxyResult['counts']): string[] {
     `  moves         ${total.moves} (and ${total.undoneMoves} undone)`,
     `  updates       ${total.rollingUpdate} without faults, ${total.troubledMove} stops with one`,
     `  refusals      ${total.failedTarget} failed targets, ${total.theft} thefts`,
-    `  silences      ${total.pausedProxy} paused proxies, ${total.hungClient} hung clients`,
+    `  silences      ${total.pausedProxy} proxies, ${total.silentMember} members, ` +
+      `${total.hungClient} clients`,
   ];
 }
 

@@ -26,7 +26,7 @@ export interface FrameHandler {
   onMalformed(): void;
 }
 
-function intAt(buffer: Uint8Array, at: number): number {
+export function intAt(buffer: Uint8Array, at: number): number {
   const byte = (offset: number): number => buffer[at + offset] as number;
   return (byte(0) << 24) | (byte(1) << 16) | (byte(2) << 8) | byte(3);
 }

@@ -15,6 +15,10 @@ const HANDSHAKE_BYTES_MIN = 16;
 /** A client with one address gives the whole session timeout to it, so the proxy must move on. */
 const DIAL_MS_MAX = 1500;
 const ANSWER_MS_MAX = 5000;
+/** A member raises a session timeout that is too short. */
+const SHARE_MS_MIN = 1000;
+/** After the length, the protocol version and the last zxid. */
+const TIMEOUT_AT = 16;
 
 export interface Greeted {
   readonly link: ProxySocket;
@@ -40,15 +44,18 @@ export class Greeting implements SocketOwner {
   readonly #isHandshake: boolean;
   readonly #onOver: (greeted: Greeted | null) => void;
   readonly #received = new JuteWriter(64);
+  /** The members that are left to try, in order. */
+  readonly #untried: number[];
+  /** As in the Java client, each member gets its share of the session timeout. */
+  readonly #shareMs: number;
   #link: ProxySocket;
-  #member: number;
-  #triedCount = 1;
+  #member = 0;
   #sinceMs = 0;
 
   /** Without `isHandshake`, the request is the start of something else, such as `ruok`. */
   constructor(
     context: ProxyContext,
-    member: number,
+    home: number,
     { request, isHandshake }: { request: Uint8Array; isHandshake: boolean },
     onOver: (greeted: Greeted | null) => void,
   ) {
@@ -60,11 +67,15 @@ export class Greeting implements SocketOwner {
     this.#request = request;
     this.#isHandshake = isHandshake;
     this.#onOver = onOver;
-    this.#member = member;
+    const { length } = context.members;
+    const timeoutMs = isHandshake ? view.getInt32(TIMEOUT_AT) : Number.POSITIVE_INFINITY;
+    this.#shareMs = Math.max(timeoutMs / length, SHARE_MS_MIN);
+    this.#untried = context.suspectsLast(Array.from({ length }, (_, at) => (home + at) % length));
     this.#link = this.#dial();
   }
 
   #dial(): ProxySocket {
+    this.#member = this.#untried.shift() as number;
     const link = this.#context.dial(this.#member);
     link.owner = this;
     link.write(this.#request, 0, this.#request.length);
@@ -78,6 +89,7 @@ export class Greeting implements SocketOwner {
     received.raw(buffer, start, end);
     const bytes = this.#isHandshake ? handshakeBytesIn(received) : -1;
     if (bytes === 0) return;
+    this.#context.suspects.delete(this.#member);
     const timeoutMs = bytes > 0 ? this.#readResponse(bytes) : 0;
     const response = copyBytes(received.buffer, 0, Math.max(0, bytes));
     const rest = copyBytes(received.buffer, response.length, received.position);
@@ -100,19 +112,15 @@ export class Greeting implements SocketOwner {
     const context = this.#context;
     context.note(this.#member, `Cannot connect to ${context.nameOf(this.#member)}: ${reason}`);
     this.cancel();
-    if (this.#triedCount++ >= context.members.length) {
-      this.#onOver(null);
-      return;
-    }
-    this.#member = (this.#member + 1) % context.members.length;
-    this.#link = this.#dial();
+    context.suspects.add(this.#member);
+    if (this.#untried.length === 0) this.#onOver(null);
+    else this.#link = this.#dial();
   }
 
   /** The last member gets as much time as the client allows. */
   tick(): void {
-    const { nowMs, members } = this.#context;
-    const msMax = this.#link.isDialed ? ANSWER_MS_MAX : DIAL_MS_MAX;
-    const isLate = nowMs - this.#sinceMs > msMax && this.#triedCount < members.length;
+    const msMax = Math.min(this.#link.isDialed ? ANSWER_MS_MAX : DIAL_MS_MAX, this.#shareMs);
+    const isLate = this.#context.nowMs - this.#sinceMs > msMax && this.#untried.length > 0;
     if (isLate) this.onClosed('it does not answer');
   }
 

@@ -52,7 +52,7 @@ export class MoveSchedule {
     prng.shuffle(others);
     if (this.#member !== this.#home) others.unshift(this.#home);
     // One address may stand for all members, as that of a load balancer does.
-    this.#candidates = others.length > 0 ? others : [this.#member];
+    this.#candidates = others.length > 0 ? this.#context.suspectsLast(others) : [this.#member];
     this.isLeaving = true;
     this.#failureCount = 0;
     this.#dueMs = this.#context.nowMs;

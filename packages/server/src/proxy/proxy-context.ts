@@ -6,7 +6,7 @@ import { ProxySocket } from './proxy-socket.ts';
 
 export class ProxyCounts {
   connections = 0;
-  /** Connections that a member closed, or that no member accepted. */
+  /** Connections that a member closed unasked, or that no member accepted. */
   disconnections = 0;
   moves = 0;
   /** Attempts that paused a connection and were then undone. */
@@ -23,6 +23,8 @@ export class ProxyContext {
   readonly prng: Prng;
   /** The connections to members, by ID. */
   readonly links = new Map<number, ProxySocket>();
+  /** The members that have failed a connection, and have sent nothing since. */
+  readonly suspects = new Set<number>();
   nowMs = 0;
   #lastId = 0;
   /** By member, what was last logged about it. */
@@ -42,6 +44,12 @@ export class ProxyContext {
     this.links.set(link.id, link);
     this.ready.dials.push({ output: link, kind: 'quorum', ...(this.members[member] as HostPort) });
     return link;
+  }
+
+  /** Keeps the order, except that suspects come last. */
+  suspectsLast(members: readonly number[]): number[] {
+    const rankOf = (member: number): number => Number(this.suspects.has(member));
+    return [...members].sort((one, other) => rankOf(one) - rankOf(other));
   }
 
   nameOf(member: number): string {

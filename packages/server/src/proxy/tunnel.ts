@@ -4,9 +4,9 @@
  * comes from a member under its lease.
  */
 
-import { JuteWriter } from '@zabra/protocol';
+import { JuteWriter, OpCode } from '@zabra/protocol';
 import { Control } from '../peer/api/proxy-frames.ts';
-import { type ControlFrame, FrameStream } from './frame-stream.ts';
+import { type ControlFrame, FrameStream, intAt } from './frame-stream.ts';
 import type { Greeted } from './greeting.ts';
 import { type LinkListener, MemberLink } from './member-link.ts';
 import { Move, type MoveOwner } from './move.ts';
@@ -23,6 +23,14 @@ const WITHHELD_BYTES_MAX = 64 << 20;
  * waits for two thirds. That leaves this part for the delivery.
  */
 const STALL_PART = 1 / 12;
+
+/** The length, the xid and the opcode. */
+const CLOSE_BYTES = 12;
+
+function endsWithClose(buffer: Uint8Array, start: number, end: number): boolean {
+  if (end - start < CLOSE_BYTES || intAt(buffer, end - 4) !== OpCode.closeSession) return false;
+  return intAt(buffer, end - CLOSE_BYTES) === CLOSE_BYTES - 4;
+}
 
 export class Tunnel implements SocketOwner, LinkListener, MoveOwner {
   link: MemberLink;
@@ -44,6 +52,10 @@ export class Tunnel implements SocketOwner, LinkListener, MoveOwner {
   #move: Move | null = null;
   /** Whether the client has sent something in this turn. */
   #hasSpoken = false;
+  /** Whether it has sent something since the member last did. */
+  #isWaiting = false;
+  /** Whether the member will close the connection: after closeSession, or a four-letter word. */
+  #expectsClose: boolean;
   #lastNumber = 0;
   #probeNumber = 0;
 
@@ -52,6 +64,7 @@ export class Tunnel implements SocketOwner, LinkListener, MoveOwner {
     this.#context = context;
     this.#client = client;
     this.timeoutMs = timeoutMs;
+    this.#expectsClose = response.length === 0;
     this.link = new MemberLink(link, member, this, timeoutMs > 0);
     this.#schedule = new MoveSchedule(context, home);
     if (timeoutMs > 0) this.#schedule.onArrived(member);
@@ -66,10 +79,12 @@ export class Tunnel implements SocketOwner, LinkListener, MoveOwner {
 
   /** From the client. */
   onBytes(buffer: Uint8Array, start: number, end: number): void {
-    this.#hasSpoken = true;
-    const isWaiting = this.#held !== null || this.#wantsBoundary || this.#move?.holdsRequests;
+    if (start === end) return;
+    this.#hasSpoken = this.#isWaiting = true;
+    this.#expectsClose ||= endsWithClose(buffer, start, end);
+    const isHeld = this.#held !== null || this.#wantsBoundary || this.#move?.holdsRequests;
     if (this.timeoutMs === 0) this.link.socket.write(buffer, start, end);
-    else if (isWaiting !== true) this.#requests.push(buffer, start, end);
+    else if (isHeld !== true) this.#requests.push(buffer, start, end);
     else {
       this.#held ??= new JuteWriter(256);
       this.#held.raw(buffer, start, end);
@@ -77,6 +92,8 @@ export class Tunnel implements SocketOwner, LinkListener, MoveOwner {
   }
 
   onClosed(): void {
+    // A client gives up on a silent member, and must not be sent back to it.
+    if (this.#isWaiting && !this.#expectsClose) this.#context.suspects.add(this.link.member);
     // The client's last request may be closeSession. It goes to the member that has the session.
     if (this.#move?.step !== 'claiming') this.#forwardHeld(Number.POSITIVE_INFINITY);
     this.#close();
@@ -84,6 +101,8 @@ export class Tunnel implements SocketOwner, LinkListener, MoveOwner {
 
   /** From the member. */
   onData(buffer: Uint8Array, start: number, end: number): void {
+    this.#isWaiting = false;
+    this.#context.suspects.delete(this.link.member);
     if (this.#move?.holdsEvents === true) this.#move.setAside(buffer, start, end);
     else this.#client.write(buffer, start, end);
   }
@@ -97,7 +116,10 @@ export class Tunnel implements SocketOwner, LinkListener, MoveOwner {
   /** The old member closes the connection when the next one has claimed the session. */
   onLost(): void {
     if (this.#move?.step === 'claiming') return;
-    this.#context.counts.disconnections++;
+    if (!this.#expectsClose) {
+      this.#context.counts.disconnections++;
+      this.#context.suspects.add(this.link.member);
+    }
     this.#close();
   }
 

@@ -20,7 +20,7 @@ const COUNTERS: readonly Spec[] = [
   ['connections_total', 'Connections accepted from clients', (s) => s.counts.connections],
   [
     'disconnections_total',
-    'Connections that a member closed, or that no member accepted',
+    'Connections that a member closed unasked, or that no member accepted',
     (s) => s.counts.disconnections,
   ],
   ['moves_total', 'Connections moved to another member', (s) => s.counts.moves],

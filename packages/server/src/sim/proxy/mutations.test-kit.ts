@@ -63,6 +63,13 @@ const EDITS: readonly Omit<Mutation, 'seeds' | 'hasProxy'>[] = [
     property: /^The proxy keeps no session alive/,
   },
   {
+    rule: 'A client is not sent back to a silent member',
+    file: 'proxy/proxy-context.js',
+    find: 'Number(this.suspects.has(member))',
+    replace: '0',
+    property: /keep their sessions$/,
+  },
+  {
     rule: 'A move that is undone delivers the events that it has set aside',
     file: 'proxy/tunnel.js',
     find: 'this.#client.write(events, 0, events.length);',

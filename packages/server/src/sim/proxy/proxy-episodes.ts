@@ -17,6 +17,7 @@ const SHORT = 'A planned stop pauses a client for at most a sixth of its session
 const UNDONE = 'A move that fails before the claim is undone';
 const BALANCED = 'A rolling update ends balanced';
 const NOT_INVENTED = 'The proxy keeps no session alive';
+const KEPT = 'The clients of a silent member keep their sessions';
 const STOPS = 'A planned stop ends';
 
 const STOP_MS_MAX = 60_000;
@@ -176,6 +177,23 @@ function pausedProxy(scene: ProxyStage): void {
   if (isShort) expectUnnoticed();
 }
 
+/** A member hangs. Its clients reconnect in time, as they would without the proxy. */
+function silentMember(scene: ProxyStage): void {
+  const { stage, guests } = scene;
+  const { prng, plan, sids } = stage;
+  // The observers of a follower would be lost with it.
+  const sid = plan.hasObserverMasters && plan.observerCount > 0 ? sids.length : prng.pick(sids);
+  const sessions = guests.map(({ resident }) => resident.session);
+  const ms = 22 * plan.tickTimeMs;
+  stage.note(`server ${sid} is silent for ${ms} ms`);
+  if (prng.chance(1, 2)) stage.server(sid).pause(ms * 1000);
+  else stage.server(sid).cutPower();
+  stage.run(ms);
+  const lost = sessions.find((session) => scene.expired.has(session));
+  expectThat(lost === undefined, KEPT, `session ${lost}`);
+  scene.settle();
+}
+
 /** A client hangs away from its home. Its session must expire as it would without the proxy. */
 function hungClient(scene: ProxyStage): void {
   const { stage } = scene;
@@ -199,5 +217,6 @@ export const PROXY_EPISODES = {
   failedTarget,
   theft,
   pausedProxy,
+  silentMember,
   hungClient,
 };
