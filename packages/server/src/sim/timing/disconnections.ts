@@ -32,6 +32,8 @@ export class Disconnections {
   readonly #leasesMs = new Map<number, number>();
   /** By sid, when it last began to receive a snapshot. */
   readonly #snapshotsMs = new Map<number, number>();
+  /** By sid, when it last began to serve. */
+  readonly #servingMs = new Map<number, number>();
 
   constructor(plan: Plan) {
     this.#plan = plan;
@@ -46,16 +48,19 @@ export class Disconnections {
 
   onLogged(sid: number, message: string, nowMs: number): void {
     if (message.startsWith('Getting a snapshot')) this.#snapshotsMs.set(sid, nowMs);
+    if (message.startsWith('Serving clients')) this.#servingMs.set(sid, nowMs);
   }
 
   onClosed({ sid, timeoutMs, session }: ClientLine, status: PeerStatus, nowMs: number): void {
-    const { syncLimitTicks, tickTimeMs } = this.#plan;
+    const { syncLimitTicks, tickTimeMs, hasObserverMasters, localSessions } = this.#plan;
+    const hasLocalsBehind = hasObserverMasters && localSessions !== 'none';
     const sinceMs = (this.troubleSinceMs ?? nowMs) - LEASE_AGE_MS;
     const stalledMs = (nowMs - Math.max(sinceMs, this.#leasesMs.get(sid) ?? sinceMs)) * DRIFT;
     const hasReason =
       stalledMs >= timeoutMs * CLOSE_PART ||
       stalledMs >= syncLimitTicks * tickTimeMs ||
       this.leaving.has(sid) ||
+      (hasLocalsBehind && status.role === 'observer' && this.#servingMs.get(sid) === nowMs) ||
       (this.#snapshotsMs.get(sid) === nowMs && this.behindSnapshots.has(sid));
     const state = `${status.role} in ${status.phase}`;
     const found = `server ${sid}, ${state}, closed ${session} of ${timeoutMs} ms`;

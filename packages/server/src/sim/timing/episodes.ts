@@ -326,11 +326,15 @@ function absentLeader(stage: Stage): void {
   hurry(stage, prng.pick([300, 2500]));
   stage.run(prng.below(100));
   stage.note(`server ${leaderSid} ${what} for ${ms} ms`);
+  const links = [...stage.net.connections].filter(({ acceptor }) => isReplication(acceptor.port));
   if (what === 'is paused') stage.server(leaderSid).pause(ms * 1000);
   else if (what === 'is cut off') stage.separate([leaderSid], sids);
-  else
-    for (const link of stage.net.connections) if (isReplication(link.acceptor.port)) link.darken();
+  else for (const link of links) link.darken();
   stage.run(ms);
+  // No link recovers from that. If the followers alone are no quorum, they wait for syncLimit.
+  if (what === 'loses its links') {
+    stage.runUntil(() => links.every(({ dialler }) => dialler.owner === null), FOREVER_MS);
+  }
   stage.recover();
 }
 

@@ -10,3 +10,10 @@ it("keeps the clients of a deposed leader whose log ends with the ensemble's fir
   assert.equal(failure, null);
   assert.ok(lines.some((line) => line.includes('Truncating log')));
 });
+
+for (const [seed, what] of [
+  [11_251, 'ends an episode only when its dead links are gone'],
+  [11_261, 'lets an observer that rejoins a follower disconnect a local session with a write'],
+] as const) {
+  it(what, () => assert.equal(simulateTiming(seed, null).failure, null));
+}
