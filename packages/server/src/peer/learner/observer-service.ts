@@ -56,10 +56,6 @@ export class ObserverService implements ObserverMasterHost {
     return this.#role.limits;
   }
 
-  get storage() {
-    return this.#role.storage;
-  }
-
   get pace() {
     return this.#role.pace;
   }

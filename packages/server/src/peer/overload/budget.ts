@@ -22,8 +22,8 @@ import {
 } from '../../ops/base/tuning.ts';
 
 const LOG_LOAN_PART = 1 / 2;
-/** For two copies of what a member must write before it can vote. */
-const LOG_LOAN_BYTES_MAX = 512 * 2 ** 20;
+/** A member cannot vote before it has written all of it. */
+const LOG_LOAN_BYTES_MAX = 256 * 2 ** 20;
 
 export const BUFFER_ACCOUNTS = ['input', 'output', 'replication', 'snapshot'] as const;
 

@@ -113,7 +113,7 @@ export class Overload {
 
   /** The cap of the transactions that wait for the disk. */
   get unsyncedBytesMax(): number {
-    return Math.max(this.queueBytes, this.ledger.caps.logLoanBytes / UNSYNCED_COPIES);
+    return Math.max(this.queueBytes, this.ledger.caps.logLoanBytes);
   }
 
   /** As the metric shows it. `-Xmx` and `zabra.memory` only make it low. */

@@ -2,8 +2,8 @@
  * Holds the transactions of the current epoch that some learner has not been sent yet (ADR 52). All
  * learners of a leader, or of an observer master, share one backlog. It always holds the
  * uncommitted proposals. It holds committed ones only up to a limit, and a learner that lags by
- * more reads them from the log files (`learner-feed.ts`). What is not synced yet cannot be read
- * there, and stays beyond the limit.
+ * more reads them from the log files (`learner-feed.ts`). What a leader has not synced yet cannot
+ * be read there, and stays beyond the limit.
  *
  * Invariant: the zxids in `#held` are consecutive, and end at `lastProposed`.
  */
@@ -40,6 +40,11 @@ export class Backlog {
     this.lastCommitted = zxid;
   }
 
+  /** What is held beyond the limit, because it is not synced. */
+  get excessBytes(): number {
+    return Math.max(0, this.committedBytes - backlogBytesOf(this.#limits));
+  }
+
   add(proposal: Proposal): void {
     this.#held.push(proposal);
     this.lastProposed = proposal.zxid;
@@ -71,7 +76,7 @@ export class Backlog {
   }
 
   /** Call once per turn. Forgets the commits that all learners know, and those beyond the limit. */
-  trim(learners: Iterable<{ readonly knownZxid: number }>, syncedZxid: number): void {
+  trim(learners: Iterable<{ readonly knownZxid: number }>, syncedZxid = Infinity): void {
     if (this.committedBytes === 0) return;
     const bytesMax = backlogBytesOf(this.#limits);
     let knownZxid = this.lastCommitted;

@@ -97,7 +97,8 @@ export class LeaderBroadcast {
    */
   get #isDiskBehind(): boolean {
     const { storage, limits } = this.#host;
-    return storage.unsyncedBytes > limits.unsyncedBytesMax() && !this.#owner.isDraining;
+    const bytes = storage.unsyncedBytes + Math.min(storage.unsyncedBytes, this.backlog.excessBytes);
+    return bytes > limits.unsyncedBytesMax() && !this.#owner.isDraining;
   }
 
   /** The number of syncs that are waiting for a commit. */

@@ -49,7 +49,6 @@ export interface ObserverMasterHost
     >,
     ConnectionsHost,
     Pick<LeaderHost, 'ensemble' | 'historyId' | 'openSnapshot' | 'openHistory' | 'onSynchronise'>,
-    Pick<LeaderHost, 'storage'>,
     Pick<
       LeaderHost,
       'openLog' | 'onLearnerRequest' | 'onRevalidate' | 'onKeptSession' | 'onTouch'
@@ -206,7 +205,7 @@ export class ObserverMaster implements RequestsOwner, Pinged {
       const why = isLate ? 'it is ahead of us' : lateness(handler, limits, pace, now);
       if (why !== null) this.drop(handler, why);
     }
-    this.backlog.trim(this.handlers.values(), this.#host.storage.syncedZxid);
+    this.backlog.trim(this.handlers.values());
     this.#pulse.beat();
   }
 
