@@ -4,6 +4,7 @@
  * (client-protocol.md 2, 6 and 12). This file does not depend on consensus or storage.
  */
 
+// oxlint-disable import/max-dependencies -- this file wires the parts together
 import type { ConnectRequest, FrameFault, Id } from '@zabra/protocol';
 import { foreignProtocol, JuteReader, OpCode, readConnectRequest } from '@zabra/protocol';
 import type { ServerContext } from '../context/server-context.ts';
@@ -22,6 +23,7 @@ import { Scheduler } from './scheduler.ts';
 import { Requests } from './requests.ts';
 import { SessionLeases } from './session-leases.ts';
 import { type WordAnswer, WordWriter } from './word-writer.ts';
+import type { WriteSequencer } from './write-sequencer.ts';
 
 /** Answers a four-letter word, given the bytes after it; null for an unknown word. */
 export type AnswerWord = (word: string, tail: Uint8Array) => WordAnswer | null;
@@ -96,7 +98,7 @@ export class Clients implements ConnectionOwner {
   }
 
   /** Null while this server is not serving clients. */
-  get order(): Requests['order'] {
+  get order(): WriteSequencer | null {
     return this.requests.order;
   }
 
