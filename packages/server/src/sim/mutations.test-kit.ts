@@ -36,7 +36,7 @@ export interface Mutation {
 }
 
 export const SEEDS_QUICK = 400;
-const SEEDS_NIGHT = 3000;
+export const SEEDS_NIGHT = 3000;
 
 const SPEAK = /^No packet is sent before|^An established leader/;
 
@@ -58,6 +58,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: "this.state === 'broadcast'",
     property: /^A read after a sync/,
     seeds: SEEDS_QUICK,
+    firstSeed: 46,
   },
   {
     rule: 'currentEpoch is stored before the ACK of NEWLEADER',

@@ -20,6 +20,9 @@ export class Guest implements ClientObserver {
   /** The longest wait for a reply, and the number of requests that were lost. */
   waitMsMax = 0;
   lostCount = 0;
+  /** The longest time that it took to reconnect. */
+  absentMsMax = 0;
+  #changedUs = 0;
   readonly #world: ResidentWorld;
   readonly #history: TreeHistory;
   /** When each unanswered request was made. */
@@ -70,6 +73,10 @@ export class Guest implements ClientObserver {
   }
 
   onState(client: SimClient): void {
+    const { nowUs } = this.#world.clock;
+    const absentMs = this.resident.isConnected ? (nowUs - this.#changedUs) / 1000 : 0;
+    this.absentMsMax = Math.max(this.absentMsMax, absentMs);
+    this.#changedUs = nowUs;
     for (const subscription of this.#subscriptions) subscription.onDisconnected();
     if (this.resident.isConnected && client !== this.#client) this.#setUp(client);
   }

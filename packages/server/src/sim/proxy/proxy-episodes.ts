@@ -17,9 +17,11 @@ const SHORT = 'A planned stop pauses a client for at most a sixth of its session
 const UNDONE = 'A move that fails before the claim is undone';
 const BALANCED = 'A rolling update ends balanced';
 const NOT_INVENTED = 'The proxy keeps no session alive';
-const KEPT = 'The clients of a silent member keep their sessions';
+const KEPT = 'The clients of a silent member reconnect at once, and keep their sessions';
 const STOPS = 'A planned stop ends';
 
+/** Less than any wait for a silent member. */
+const RECONNECT_MS_MAX = 1000;
 const STOP_MS_MAX = 60_000;
 /** Three attempts at the way home, and the next ping of an idle client. */
 const HOMEWARD_MS_MAX = 100_000;
@@ -184,6 +186,7 @@ function silentMember(scene: ProxyStage): void {
   // The observers of a follower would be lost with it.
   const sid = plan.hasObserverMasters && plan.observerCount > 0 ? sids.length : prng.pick(sids);
   const sessions = guests.map(({ resident }) => resident.session);
+  for (const guest of guests) guest.absentMsMax = 0;
   const ms = 22 * plan.tickTimeMs;
   stage.note(`server ${sid} is silent for ${ms} ms`);
   if (prng.chance(1, 2)) stage.server(sid).pause(ms * 1000);
@@ -191,6 +194,8 @@ function silentMember(scene: ProxyStage): void {
   stage.run(ms);
   const lost = sessions.find((session) => scene.expired.has(session));
   expectThat(lost === undefined, KEPT, `session ${lost}`);
+  const absentMs = Math.max(...guests.map(({ absentMsMax }) => absentMsMax));
+  expectThat(absentMs < RECONNECT_MS_MAX, KEPT, `a client took ${absentMs} ms to reconnect`);
   scene.settle();
 }
 

@@ -1,6 +1,6 @@
 /** Deliberate bugs that the scarcity simulation must detect, at least one for each guarantee. */
 
-import type { Mutation } from '../mutations.test-kit.ts';
+import { type Mutation, SEEDS_NIGHT } from '../mutations.test-kit.ts';
 
 const SEEDS = { seeds: 400, hasScarcity: true } as const;
 const MEMORY = /^A process stays within its memory limit/;
@@ -24,8 +24,8 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     find: 'if (ledger.outputBytes > caps.bufferBytes) {',
     replace: 'if (false) {',
     property: MEMORY,
-    firstSeed: 59,
     ...SEEDS,
+    seeds: SEEDS_NIGHT,
   },
   {
     rule: 'Connections are refused when their account is full',
@@ -33,8 +33,8 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     find: 'overload.connectionsAllowed(remoteHost)',
     replace: 'Infinity',
     property: MEMORY,
-    firstSeed: 4,
     ...SEEDS,
+    firstSeed: 55,
   },
   {
     rule: 'The evictor spares light clients',
@@ -68,8 +68,8 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     find: 'refusalsAt({ memory }) | ofDisk',
     replace: 'ofDisk',
     property: RECOVERS,
-    firstSeed: 504_775_521_784,
     ...SEEDS,
+    seeds: SEEDS_NIGHT,
   },
   {
     rule: 'Znodes in flight count as possible parents of ephemerals',
@@ -77,8 +77,8 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     find: 'this.#ledger.operationGrowthWith(znodeCount)',
     replace: '0',
     property: RECOVERS,
-    firstSeed: 1_028_779_462_085,
     ...SEEDS,
+    seeds: SEEDS_NIGHT,
   },
   {
     rule: "Containers leave a part of the disk's reserve to locks",
@@ -120,8 +120,8 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     find: 'this.#looking.add(sid)',
     replace: 'void 0',
     property: /^A healthy quorum is enough/,
-    firstSeed: 345,
     ...SEEDS,
+    seeds: SEEDS_NIGHT,
   },
   {
     rule: 'A leader whose disk falls behind a burst keeps leading',
@@ -130,8 +130,8 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
             return;`,
     replace: "if (this.#isDiskBehind) return this.#owner.leave('mutation');",
     property: /^Overload causes no election/,
-    firstSeed: 12,
     ...SEEDS,
+    firstSeed: 4,
   },
   {
     rule: 'A write that is refused is not also submitted',

@@ -3,16 +3,16 @@
  * at least one for each. The timing simulation must detect them; see `../mutations.test-kit.ts`.
  */
 
-import { type Mutation, SEEDS_QUICK } from '../mutations.test-kit.ts';
+import { type Mutation, SEEDS_NIGHT, SEEDS_QUICK } from '../mutations.test-kit.ts';
 
-const EDITS: readonly Omit<Mutation, 'seeds' | 'hasTiming'>[] = [
+const EDITS: readonly (Omit<Mutation, 'seeds' | 'hasTiming'> & { seeds?: number })[] = [
   {
     rule: 'A member answers a client only while its lease is fresh',
     file: 'peer/clients/session-leases.js',
     find: 'const ANSWER_PART = 1 / 4;',
     replace: 'const ANSWER_PART = 100;',
     property: /is disconnected before its session expires|confirms an expired session/,
-    firstSeed: 251,
+    seeds: SEEDS_NIGHT,
   },
   {
     rule: 'A member closes its connections when its lease runs out',
@@ -27,6 +27,7 @@ const EDITS: readonly Omit<Mutation, 'seeds' | 'hasTiming'>[] = [
     find: 'return this.reportedMs < deadlineMs &&',
     replace: 'return false &&',
     property: /before its session expires|confirms an expired session|keeps its connection/,
+    firstSeed: 51,
   },
   {
     rule: 'A silent observer delays the expiry of no other session',
@@ -34,7 +35,7 @@ const EDITS: readonly Omit<Mutation, 'seeds' | 'hasTiming'>[] = [
     find: 'const SILENT_PINGS = 3;',
     replace: 'const SILENT_PINGS = 1000;',
     property: /dead client expires/,
-    firstSeed: 151,
+    seeds: SEEDS_NIGHT,
   },
   {
     rule: 'Silence from everybody extends the wait for the leader',
@@ -56,6 +57,7 @@ const EDITS: readonly Omit<Mutation, 'seeds' | 'hasTiming'>[] = [
     find: '!this.#silent.has(sid));',
     replace: 'true);',
     property: /replaces a lost leader/,
+    firstSeed: 44,
   },
   {
     rule: 'A voter that voted for somebody else is told the result',
@@ -63,7 +65,7 @@ const EDITS: readonly Omit<Mutation, 'seeds' | 'hasTiming'>[] = [
     find: 'this.#tellDissenters(leader);',
     replace: '',
     property: /replaces a lost leader/,
-    firstSeed: 1_602_901,
+    seeds: SEEDS_NIGHT,
   },
   {
     rule: 'A leader answers a sync only after a quorum has confirmed it',
@@ -71,6 +73,7 @@ const EDITS: readonly Omit<Mutation, 'seeds' | 'hasTiming'>[] = [
     find: 'isEnough || this.#confirmations.isConfirmed(stamp, viaSid)',
     replace: 'true',
     property: /A read after a sync/,
+    firstSeed: 170,
   },
   {
     rule: 'A member that must truncate its log keeps its clients',
@@ -78,6 +81,7 @@ const EDITS: readonly Omit<Mutation, 'seeds' | 'hasTiming'>[] = [
     find: 'this.#kept.isKeeping ? configZxid',
     replace: 'false ? configZxid',
     property: /only for a stated reason/,
+    firstSeed: 31,
   },
   {
     rule: 'A member that keeps clients is synchronized without a snapshot',
@@ -85,6 +89,7 @@ const EDITS: readonly Omit<Mutation, 'seeds' | 'hasTiming'>[] = [
     find: 'return appliedZxid > 0 &&',
     replace: 'return false &&',
     property: /only for a stated reason/,
+    firstSeed: 42,
   },
   {
     rule: 'An I/O thread sends no reply whose lease has ended in its ring',
@@ -92,6 +97,7 @@ const EDITS: readonly Omit<Mutation, 'seeds' | 'hasTiming'>[] = [
     find: 'held.length > 0 && hasLapsed',
     replace: 'false',
     property: /confirms an expired session/,
+    seeds: SEEDS_NIGHT,
   },
   {
     rule: 'A learner wakes when its leader is silent or its lease is old',
@@ -99,6 +105,7 @@ const EDITS: readonly Omit<Mutation, 'seeds' | 'hasTiming'>[] = [
     find: 'isAwake ? now :',
     replace: 'isAwake ? now : member?.learning ? now + 10 * pace.pingMs :',
     property: /replaces a lost leader/,
+    firstSeed: 76,
   },
   {
     rule: 'A planned stop waits for the replies',
@@ -110,7 +117,7 @@ const EDITS: readonly Omit<Mutation, 'seeds' | 'hasTiming'>[] = [
 ];
 
 export const TIMING_MUTATIONS: readonly Mutation[] = EDITS.map((edit) => ({
-  ...edit,
   seeds: SEEDS_QUICK,
+  ...edit,
   hasTiming: true,
 }));
