@@ -48,8 +48,8 @@ export class IdleSleep {
   }
 
   #hasWorked(): boolean {
-    const { ready, stats, disk, overload, pace, isLoading } = this.#server;
-    if (isLoading) return true;
+    const { ready, stats, disk, overload, pace, loader } = this.#server;
+    if (loader.isLoading) return true;
     const requestCount = stats.packetsReceived - stats.operations.of(PING);
     // A process that was clearly late stays awake, so that its next pauses are measured in full.
     const progress = requestCount + stats.commitCount + pace.lostMs;

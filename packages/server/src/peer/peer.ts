@@ -88,7 +88,7 @@ export class Peer {
     this.#clients.listener.open();
     this.#member?.ports.openElection();
     const startedMs = server.nowMs();
-    server.reload(() => {
+    server.loader.reload(() => {
       server.stats.dbInitTimeMs.add(server.nowMs() - startedMs);
       this.#onLoaded();
     });
@@ -103,7 +103,8 @@ export class Peer {
 
   /** A disk request is complete, or failed. */
   onDisk(token: number, error: string | null): void {
-    this.#server.onDisk(token, error);
+    this.#server.logTimer.onDisk(token);
+    this.#server.disk.onDisk(token, error);
     this.#checkDisk();
   }
 
@@ -237,15 +238,15 @@ export class Peer {
 
   /** Moves pending log entries to `ready.disk` unless a write is in flight; see `machine.ts`. */
   flushLog(): void {
-    if (!this.#server.isLoading) this.#server.disk.flush(this.#server.nowMs());
+    if (!this.#server.loader.isLoading) this.#server.disk.flush(this.#server.nowMs());
   }
 
   /** Called last in every turn. Runs timers and slices of long tasks, and flushes the log. */
   endTurn(): void {
     const server = this.#server;
     // Replayed transactions cannot be refused, so the replay waits for a compaction instead.
-    if (!this.#saver.isUrgent) server.loadStep(RECOVERY_SLICE_BYTES);
-    if (server.isLoading) server.overload.measure();
+    if (!this.#saver.isUrgent) server.loader.step(RECOVERY_SLICE_BYTES);
+    if (server.loader.isLoading) server.overload.measure();
     if (this.#electionBindAtMs >= 0 && server.nowMs() >= this.#electionBindAtMs) {
       this.#electionBindAtMs = -1;
       this.#member?.ports.openElection();
@@ -283,7 +284,7 @@ export class Peer {
     this.#isStopping = true;
     this.#solo?.stop('this server is stopping');
     this.#member?.stop();
-    if (this.#server.isLoading) this.#end(0, 'stopped while loading');
+    if (this.#server.loader.isLoading) this.#end(0, 'stopped while loading');
     else this.#stopToken = this.#server.disk.close();
     this.ready.wantsTurn = true;
   }
@@ -374,7 +375,7 @@ export class Peer {
 
   /** Reports the log's progress to the role. */
   #onSynced(): void {
-    if (this.#server.isLoading) return;
+    if (this.#server.loader.isLoading) return;
     const synced = this.#server.disk.syncedZxid;
     const isProgress = synced > this.#syncedZxid;
     // After a TRUNC or SNAP, the synced zxid may be lower than before.

@@ -15,6 +15,7 @@ import { type ClientHost, FixtureClient } from './fixture-client.test-kit.ts';
 import { configOf, HASHES, START_MS, WALL_START_MS } from './fixture-config.test-kit.ts';
 import { SoloServer } from './leader/solo-server.ts';
 import { MemorySaver } from './memory-saver.ts';
+import { SnapshotTaker } from './snapshot-taker.ts';
 import { PeerView } from './view/peer-view.ts';
 
 const TURNS_MAX = 1000;
@@ -26,6 +27,7 @@ export class ServerFixture implements ClientHost {
   readonly view: PeerView;
   readonly #clients = new Map<number, FixtureClient>();
   readonly #saver: MemorySaver;
+  readonly #snapshots: SnapshotTaker;
   #solo: SoloServer | null = null;
   #syncedZxid = 0;
   nowMs: number = START_MS;
@@ -36,10 +38,11 @@ export class ServerFixture implements ClientHost {
     const seed = { config: configOf(changes), disk: this.disk, hashes: HASHES, seed: 1 };
     const listener = { onStored: () => undefined, onTruncated: () => undefined };
     this.server = new ServerContext(seed, listener, this.nowMs, WALL_START_MS);
+    this.#snapshots = new SnapshotTaker(this.server);
     this.clients = new Clients(this.server, (word, tail) => this.view.answer(word, tail));
     this.#saver = new MemorySaver(this.server, () => this.clients.connections());
     this.view = new PeerView(this.server, this.clients, null);
-    this.server.reload(() => this.serve());
+    this.server.loader.reload(() => this.serve());
     this.#settle(() => this.server.disk.snapshotZxid === 0);
   }
 
@@ -106,7 +109,10 @@ export class ServerFixture implements ClientHost {
     const { server } = this;
     server.setClock(this.nowMs, WALL_START_MS + this.nowMs - START_MS + this.wallShiftMs);
     const tokens = this.disk.complete();
-    for (const token of tokens) server.onDisk(token, null);
+    for (const token of tokens) {
+      server.logTimer.onDisk(token);
+      server.disk.onDisk(token, null);
+    }
     let moved = tokens.length > 0;
     for (const client of this.#clients.values()) if (client.deliver()) moved = true;
     this.#endTurn();
@@ -131,7 +137,7 @@ export class ServerFixture implements ClientHost {
 
   #endTurn(): void {
     const { server, clients } = this;
-    server.loadStep(1 << 20);
+    server.loader.step(1 << 20);
     server.overload.tick();
     this.#saver.tick();
     this.#solo?.tick();
@@ -139,9 +145,9 @@ export class ServerFixture implements ClientHost {
     if (syncedZxid > this.#syncedZxid) this.#solo?.onSynced(syncedZxid);
     this.#syncedZxid = syncedZxid;
     clients.endTurn();
-    if (!server.isLoading) {
-      if (server.disk.wantsSnapshot()) server.startSnapshot();
-      if (server.stepWork(1 << 20)) server.ready.wantsTurn = true;
+    if (!server.loader.isLoading) {
+      if (server.disk.wantsSnapshot()) this.#snapshots.start();
+      if (this.#snapshots.stepWork(1 << 20)) server.ready.wantsTurn = true;
       server.disk.flush();
     }
     clients.boundOutputs();

@@ -4,20 +4,20 @@
  */
 
 import type { ServerContext } from './context/server-context.ts';
+import { SnapshotTaker } from './snapshot-taker.ts';
 
 type Server = Pick<
   ServerContext,
+  | 'clock'
   | 'config'
   | 'disk'
-  | 'isLoading'
+  | 'loader'
   | 'log'
   | 'nowMs'
   | 'overload'
   | 'ready'
-  | 'startSnapshot'
   | 'state'
   | 'stats'
-  | 'stepWork'
 >;
 
 /** Bytes of a snapshot written in one turn. */
@@ -37,6 +37,7 @@ interface Wish {
 
 export class SnapshotKeeper {
   readonly #server: Server;
+  readonly #taker: SnapshotTaker;
   #purgeAtMs: number;
   #wishes: readonly Wish[] = [];
   #retryAtMs = 0;
@@ -45,6 +46,7 @@ export class SnapshotKeeper {
 
   constructor(server: Server) {
     this.#server = server;
+    this.#taker = new SnapshotTaker(server);
     this.#purgeAtMs = server.nowMs();
   }
 
@@ -61,11 +63,11 @@ export class SnapshotKeeper {
   /** Called every turn. Continues or starts a snapshot, scrubs and purges. */
   tick(isServing: boolean): void {
     const { disk, config, ready } = this.#server;
-    if (this.#server.isLoading) return;
+    if (this.#server.loader.isLoading) return;
     const isFirst = disk.snapshotZxid < 0;
     // Until the server is serving, the state may include uncommitted transactions (scenario S2).
     if (this.#isWanted && (isFirst || isServing)) this.#start(isFirst);
-    if (this.#server.stepWork(SLICE_BYTES)) ready.wantsTurn = true;
+    if (this.#taker.stepWork(SLICE_BYTES)) ready.wantsTurn = true;
     if (disk.failedSnapshotCount !== this.#failedCount) this.#onOutcome();
     if (isServing && disk.scrub(this.#server.nowMs())) ready.wantsTurn = true;
     if (this.#wishes.length > 0) this.#answer(isServing);
@@ -82,7 +84,7 @@ export class SnapshotKeeper {
     const { disk, overload } = this.#server;
     if (this.#wishes.length > 0) disk.txnLog.roll();
     overload.purge.onSnapshot();
-    this.#server.startSnapshot();
+    this.#taker.start();
     overload.measure();
   }
 
@@ -94,8 +96,7 @@ export class SnapshotKeeper {
     if (isEarly && this.#failedCount > 0) return false;
     const { snapshotBytes } = server.state.database;
     const isRepair = server.disk.hasDamagedFiles;
-    const { disk } = server.overload;
-    const lack = disk.whyNoSnapshot(snapshotBytes, isRepair ? 'repair' : 'regular');
+    const lack = server.overload.disk.whyNoSnapshot(snapshotBytes, isRepair ? 'repair' : 'regular');
     server.stats.isSnapshotPostponed = lack !== null;
     if (lack === null) return true;
     if (isEarly) return false;

@@ -1,6 +1,6 @@
 /** Derives the sizes of the replication queues from the limits and the available memory. */
 
-import type { ZabLimits } from './zab-host.ts';
+import type { ZabLimits } from './zab-limits.ts';
 
 /** The size that each queue may have now. */
 export function queueBytesOf(limits: ZabLimits): number {

@@ -4,7 +4,7 @@
  * `peer/member/role-reconfig.ts`, must follow these rules:
  *
  * - It recognizes reconfig transactions, and stores the proposed and committed configurations.
- * - It updates `verifiers` and `ensemble` in `ZabHost` as soon as the configuration changes.
+ * - It updates `verifiers` and `ensemble` in `LeaderHost` as soon as the configuration changes.
  * - A configuration from `onProposed`, `onNewLeader` or `onEpoch` must reach the disk before the
  *   server acknowledges it (in `onStored` or `onSynced`), because elections use the stored copy.
  *

@@ -4,7 +4,7 @@
  */
 
 import { txn } from './script-host.test-kit.ts';
-import type { HistoryStream } from './zab-host.ts';
+import type { HistoryStream } from './zab-storage.ts';
 
 export class ScriptHistory implements HistoryStream {
   state: HistoryStream['state'] = 'searching';

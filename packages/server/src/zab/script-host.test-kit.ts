@@ -22,6 +22,9 @@ import { CommittedLog } from './committed-log.ts';
 import { ClaimedEpochs } from './election/claimed-epochs.ts';
 import type { EnsembleConfig } from './ensemble-config.ts';
 import { parseEnsembleText } from './ensemble-text.ts';
+import type { LeaderHost } from './leader/leader-host.ts';
+import type { LearnerHost } from './learner/learner-host.ts';
+import type { ElectionLink, PacketLink } from './links.ts';
 import { MemberPace } from './member-pace.ts';
 import type { ForwardedRequest, Packet } from './packet.ts';
 import type { Proposal } from './proposal.ts';
@@ -29,15 +32,8 @@ import { queueBytesOf } from './queue-limits.ts';
 import { makeVerifier, type QuorumVerifier } from './quorum-verifier.ts';
 import { ScriptReconfig } from './script-reconfig.test-kit.ts';
 import { ScriptStorage } from './script-storage.test-kit.ts';
-import type {
-  ElectionLink,
-  HistoryStream,
-  LeaderHost,
-  LearnerHost,
-  LogLevel,
-  PacketLink,
-  SnapshotStream,
-} from './zab-host.ts';
+import type { LogLevel } from './zab-host.ts';
+import type { HistoryStream, SnapshotStream } from './zab-storage.ts';
 
 export const THREE_TEXT = [
   'server.1=a:1:2:participant',

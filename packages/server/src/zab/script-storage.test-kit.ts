@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { zxidToHex } from '@zabra/protocol';
 import { follows } from './committed-log.ts';
 import type { Proposal } from './proposal.ts';
-import type { TransactionLog, ZabStorage } from './zab-host.ts';
+import type { TransactionLog, ZabStorage } from './zab-storage.ts';
 
 export class ScriptStorage implements ZabStorage, TransactionLog {
   acceptedEpoch = 0;

@@ -7,7 +7,7 @@ import type { StorageListener, StorageOptions } from '../../log/storage-types.ts
 import type { StateOptions } from '../../ops/base/state-options.ts';
 import { drawPathHash } from '../../tree/path-hash.ts';
 import { MemberPace } from '../../zab/member-pace.ts';
-import { QUEUE_BYTES_MAX_DEFAULT, type ZabLimits } from '../../zab/zab-host.ts';
+import { QUEUE_BYTES_MAX_DEFAULT, type ZabLimits } from '../../zab/zab-limits.ts';
 import type { PeerConfig } from './peer-config.ts';
 
 /** Maximum data size of a quorum packet: the largest request plus its overhead. */

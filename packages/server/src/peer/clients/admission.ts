@@ -9,7 +9,7 @@
 
 import { OpCode } from '@zabra/protocol';
 import * as Tuning from '../../ops/base/tuning.ts';
-import { QUEUE_BYTES_MAX_DEFAULT } from '../../zab/zab-host.ts';
+import { QUEUE_BYTES_MAX_DEFAULT } from '../../zab/zab-limits.ts';
 import type { ThrottleConfig } from '../api/throttle-config.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection, PendingRequest } from './client-connection.ts';

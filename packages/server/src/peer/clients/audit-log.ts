@@ -24,7 +24,7 @@ import type { ServerContext } from '../context/server-context.ts';
 import { REPEATED_USER_LENGTH_MAX, VALUE_LENGTH_MAX } from '../context/text-limits.ts';
 import type { PendingRequest } from './client-connection.ts';
 
-type Server = Pick<ServerContext, 'config' | 'isLoading' | 'logWhole' | 'state'>;
+type Server = Pick<ServerContext, 'config' | 'loader' | 'logWhole' | 'state'>;
 
 export const AUDIT_SOURCE = 'Slf4jAuditLogger';
 
@@ -85,7 +85,7 @@ export class AuditLog {
     if (this.isOn) {
       server.state.database.onEphemeralGone = (hi, lo, path) => {
         // Transactions replayed at startup were logged when they were first applied.
-        if (!server.isLoading) this.#onEphemeralGone(`0x${int64Hex(hi, lo)}`, path);
+        if (!server.loader.isLoading) this.#onEphemeralGone(`0x${int64Hex(hi, lo)}`, path);
       };
     }
   }

@@ -7,7 +7,7 @@
 
 import type { ApplyResult } from '../../ops/base/apply-result.ts';
 import type { OpRequest } from '../../ops/base/request.ts';
-import type { SessionClaim } from '../../zab/zab-host.ts';
+import type { SessionClaim } from '../../zab/leader/leader-host.ts';
 import type { ClientConnection, ClientSession, PendingRequest } from './client-connection.ts';
 import type { SessionTracker } from './session-tracker.ts';
 

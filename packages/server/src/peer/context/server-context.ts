@@ -1,23 +1,11 @@
 /**
  * Holds the objects that all parts of a server share: the configuration, the clock, the output
- * queues, the replicated state, the storage and the counters. It also starts snapshots and reloads
- * the state from disk when asked to.
+ * queues, the replicated state, the storage and the counters.
  */
 
-import {
-  assert,
-  counterOf,
-  epochOf,
-  int64Decimal,
-  Prng,
-  truncated,
-  ZXID_NONE,
-  zxidToHex,
-} from '@zabra/protocol';
+import { assert, counterOf, Prng, truncated } from '@zabra/protocol';
 import type { DiskReader, DiskRequest } from '../../log/disk.ts';
-import { snapshotName } from '../../log/file-names.ts';
 import { txnTimeMs, txnType } from '../../log/log-entry.ts';
-import { IF_FILE_COPY } from '../../log/remedies.ts';
 import { Storage } from '../../log/storage.ts';
 import type { StorageListener } from '../../log/storage-types.ts';
 import { ReplicatedState } from '../../ops/replicated-state.ts';
@@ -30,8 +18,9 @@ import { memberPace, stateOptions, storageOptions } from '../api/options.ts';
 import type { PeerConfig } from '../api/peer-config.ts';
 import { type LogLevel, Ready } from '../api/ready.ts';
 import { Overload } from '../overload/overload.ts';
+import { LogWriteTimer } from './log-write-timer.ts';
 import { ServerStats } from './server-stats.ts';
-import { StateRecovery } from './state-recovery.ts';
+import { StateLoader } from './state-loader.ts';
 import { MESSAGE_LENGTH_MAX } from './text-limits.ts';
 
 /** The inputs that a driver provides to a new server. */
@@ -53,6 +42,8 @@ export class ServerContext {
   readonly state: ReplicatedState;
   readonly disk: Storage;
   readonly reader: DiskReader;
+  readonly loader: StateLoader;
+  readonly logTimer: LogWriteTimer;
   readonly committedLog: CommittedLog;
   readonly pace: ReturnType<typeof memberPace>;
   readonly hashes: Hashes;
@@ -60,22 +51,6 @@ export class ServerContext {
   /** Monotonic and wall-clock time in ms; constant during a turn. */
   readonly clock: { nowMs: number; wallMs: number };
   readonly #thread: string;
-  /** Called when the current load completes; null if none is in progress. */
-  #afterLoad: (() => void) | null = null;
-  /** Token of the synced log write in flight; 0 if there is none. */
-  #logWriteToken = 0;
-  #logWriteAtMs = 0;
-  #logDoneMs = -1;
-  /** The load in progress, its start time, and when its snapshot was loaded (-1 before). */
-  #recovery: StateRecovery | null = null;
-  #loadAtMs = 0;
-  #snapshotLoadedAtMs = -1;
-  #logQueueMs = 0;
-  /** Timestamp of the last proposal received that is not yet on disk, ms; 0 for none. */
-  proposedMs = 0;
-  /** Zxid of the snapshot being written; ZXID_NONE once it is complete. */
-  #snapshotZxid: number = ZXID_NONE;
-  #snapshotAtMs = 0;
 
   constructor(seed: PeerSeed, listener: StorageListener, nowMs: number, wallMs: number) {
     const { config } = seed;
@@ -97,6 +72,8 @@ export class ServerContext {
       (level, source, message) => this.log(level, source, message),
       this.prng.fork(),
     );
+    this.logTimer = new LogWriteTimer(this.stats, this.clock, this.disk);
+    this.loader = new StateLoader(this);
     const log = (level: LogLevel, message: string) => this.log(level, 'Headroom', message);
     const { state, stats, reader, disk } = this;
     this.overload = new Overload({ state, config, storage: disk, reader, stats, log });
@@ -178,141 +155,8 @@ export class ServerContext {
     return Math.max(0, this.clock.wallMs - txnTimeMs(buffer, start));
   }
 
-  /** Reloads the state from disk in slices, then calls `then`. Only the last callback is kept. */
-  reload(then: () => void): void {
-    const isInProgress = this.#afterLoad !== null;
-    this.#afterLoad = then;
-    if (isInProgress) return;
-    this.#recovery = new StateRecovery(this.state, this.committedLog);
-    this.#loadAtMs = this.clock.nowMs;
-    this.#snapshotLoadedAtMs = -1;
-    this.disk.recover(this.#recovery);
-    this.ready.wantsTurn = true;
-  }
-
-  get isLoading(): boolean {
-    return this.#afterLoad !== null;
-  }
-
-  /** Begins a snapshot of the state as it is now, which must hold nothing uncommitted (S2). */
-  startSnapshot(): void {
-    const { config, state, disk } = this;
-    const { lastProcessedZxid } = state;
-    if (!disk.maySnapshot) return;
-    this.#snapshotZxid = lastProcessedZxid;
-    this.#snapshotAtMs = this.clock.nowMs;
-    const digest = config.digestEnabled ? state.digest() : null;
-    const file = `${config.dataDir}/${snapshotName(lastProcessedZxid)}`;
-    this.log(
-      'info',
-      'FileTxnSnapLog',
-      `Snapshotting: 0x${zxidToHex(lastProcessedZxid)} to ${file}`,
-    );
-    disk.startSnapshot(state.openStream(), lastProcessedZxid, digest);
-  }
-
-  /** Advances background disk work; true if it needs another turn soon. */
-  stepWork(bytesMax: number): boolean {
-    this.state.database.tree.nodes.retention.reclaim();
-    const isMoreWanted = this.disk.stepWork(bytesMax);
-    if (this.#snapshotZxid !== ZXID_NONE && this.disk.snapshotZxid === this.#snapshotZxid) {
-      this.#snapshotZxid = ZXID_NONE;
-      const tookMs = Math.round(this.clock.nowMs - this.#snapshotAtMs);
-      this.stats.snapshotTimeMs.add(tookMs);
-      this.log('info', 'ZooKeeperServer', `Snapshot taken in ${tookMs} ms`);
-    }
-    return isMoreWanted;
-  }
-
-  /** A disk request is complete. */
-  onDisk(token: number, error: string | null): void {
-    if (token === this.#logWriteToken) {
-      const tookMs = Math.round(this.clock.nowMs - this.#logWriteAtMs);
-      this.stats.fsyncTimeMs.add(tookMs);
-      this.stats.logTotalMs.add(tookMs + this.#logQueueMs);
-      if (this.proposedMs > 0)
-        this.stats.ackMs.add(Math.max(0, this.clock.wallMs - this.proposedMs));
-      this.proposedMs = 0;
-      this.#logWriteToken = 0;
-      this.#logDoneMs = this.clock.nowMs;
-    }
-    this.disk.onDisk(token, error);
-  }
-
   #submit(request: DiskRequest): void {
-    // One log write is in flight at a time: its token is enough to time it.
-    if (request.kind === 'write' && request.directory === 'log' && request.sync) {
-      this.#countLogWrite();
-      this.#logWriteToken = request.token;
-      this.#logWriteAtMs = this.clock.nowMs;
-    }
+    this.logTimer.onSubmit(request);
     this.ready.disk.push(request);
-  }
-
-  /** Entries logged during the previous write waited for at most that write's duration. */
-  #countLogWrite(): void {
-    const { stats, clock, disk } = this;
-    const { lastLoggedZxid } = disk;
-    const count = lastLoggedZxid - stats.submittedZxid;
-    const isOneEpoch = count > 0 && epochOf(lastLoggedZxid) === epochOf(stats.submittedZxid);
-    stats.submittedZxid = lastLoggedZxid;
-    if (isOneEpoch) stats.logBatchSize.add(count);
-    const hasWaited = this.#logDoneMs === clock.nowMs;
-    this.#logQueueMs = hasWaited ? Math.round(clock.nowMs - this.#logWriteAtMs) : 0;
-    stats.logQueueMs.add(this.#logQueueMs);
-  }
-
-  /** Loads one slice, if a load is in progress. */
-  loadStep(bytesMax: number): void {
-    if (this.#afterLoad === null) return;
-    const step = this.disk.step(bytesMax);
-    if (step === 'more') this.ready.wantsTurn = true;
-    const isSnapshotNew = this.#snapshotLoadedAtMs < 0 && this.#recovery?.hasSnapshot === true;
-    if (isSnapshotNew) this.#snapshotLoadedAtMs = this.clock.nowMs;
-    if (step !== 'done') return;
-    this.#countLoad();
-    // A server that has no history and may not create one has no zxid, not even 0.
-    if (this.disk.lastLoggedZxid === ZXID_NONE) this.state.lastProcessedZxid = ZXID_NONE;
-    this.state.assumeExact();
-    this.#tellMismatches();
-    this.#tellDamage();
-    const then = this.#afterLoad;
-    this.#afterLoad = null;
-    then();
-  }
-
-  #countLoad(): void {
-    const { stats, clock } = this;
-    const snapshotAtMs = Math.max(this.#snapshotLoadedAtMs, this.#loadAtMs);
-    stats.snapshotLoadMs.add(Math.round(snapshotAtMs - this.#loadAtMs));
-    const [txnsMs, count] = [Math.round(clock.nowMs - snapshotAtMs), this.#recovery?.txnCount ?? 0];
-    stats.txnsLoadMs.add(txnsMs);
-    stats.txnsLoaded.add(count);
-    this.#recovery = null;
-    const { hi, lo } = this.state.digest();
-    const end = `highest zxid is 0x${zxidToHex(Math.max(0, this.state.lastProcessedZxid))}`;
-    const tookMs = Math.round(clock.nowMs - this.#loadAtMs);
-    this.log('info', 'FileTxnSnapLog', `${count} txns loaded in ${txnsMs} ms`);
-    this.log(
-      'info',
-      'ZKDatabase',
-      `Snapshot loaded in ${tookMs} ms, ${end}, digest is ${int64Decimal(hi | 0, lo | 0)}`,
-    );
-  }
-
-  #tellDamage(): void {
-    const { damage } = this.disk;
-    if (damage === null) return;
-    const next = 'This server will not serve clients or lead until a leader sends it intact data';
-    const text = `This server's data is damaged. ${damage.reason}. ${next}. ${IF_FILE_COPY}`;
-    this.log('error', 'Storage', text);
-  }
-
-  /** Logs digest mismatches found during the load: the tree differs from the proposer's. */
-  #tellMismatches(): void {
-    const { digestMismatchCount: count, digestMismatchZxid } = this.state;
-    if (count === 0 || this.disk.damage !== null) return;
-    const first = `${count} in total, starting at 0x${zxidToHex(digestMismatchZxid)}`;
-    this.log('error', 'DataTree', `Digests are not matching after transactions: ${first}`);
   }
 }

@@ -19,9 +19,10 @@ import {
 } from '@zabra/protocol';
 import { hiddenBytesOf } from '../../ops/demand.ts';
 import { CurrentRequest, type OpRequest } from '../../ops/base/request.ts';
+import type { SessionClaim } from '../../zab/leader/leader-host.ts';
 import { MOVE_RECORD_XID } from '../../zab/move-record.ts';
 import type { Proposal } from '../../zab/proposal.ts';
-import type { CommitSink, SessionClaim } from '../../zab/zab-host.ts';
+import type { CommitSink } from '../../zab/zab-host.ts';
 import type {
   ClientConnection,
   ClientSession,

@@ -8,20 +8,19 @@ import { assert, counterOf, ErrorCode, makeZxid } from '@zabra/protocol';
 import { ZABRA_VERSION } from '../../zab/declaration.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import type { Term } from '../../zab/election/pre-vote.ts';
+import type {
+  LeaderHost,
+  LearnerOwner,
+  SessionClaim,
+  SyncKind,
+} from '../../zab/leader/leader-host.ts';
 import { Leader } from '../../zab/leader/leader.ts';
 import { hasSyncedQuorum } from '../../zab/leader/learner-liveness.ts';
 import type { ForwardedRequest } from '../../zab/packet.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import type { QuorumVerifier } from '../../zab/quorum-verifier.ts';
 import { RestoreOffers, type RestoreTally } from '../../zab/restore-offers.ts';
-import type {
-  HistoryStream,
-  LeaderHost,
-  LearnerOwner,
-  SessionClaim,
-  SnapshotStream,
-  SyncKind,
-} from '../../zab/zab-host.ts';
+import type { HistoryStream, SnapshotStream } from '../../zab/zab-storage.ts';
 import type { Upstream } from '../clients/kept-clients.ts';
 import type { Campaign } from '../member/campaign.ts';
 import type { MemberContext } from '../member/member-context.ts';

@@ -9,10 +9,11 @@
 import { EMPTY_BYTES, JuteWriter, OpCode, RingQueue } from '@zabra/protocol';
 import { CurrentRequest, type OpRequest } from '../../ops/base/request.ts';
 import { Since } from '../../zab/declaration.ts';
+import type { SessionClaim } from '../../zab/leader/leader-host.ts';
 import type { Learner } from '../../zab/learner/learner.ts';
 import { isMoveRecord } from '../../zab/move-record.ts';
 import type { Proposal } from '../../zab/proposal.ts';
-import type { CommitSink, SessionClaim } from '../../zab/zab-host.ts';
+import type { CommitSink } from '../../zab/zab-host.ts';
 import type {
   ClientConnection,
   ClientSession,

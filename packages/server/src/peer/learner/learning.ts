@@ -18,12 +18,13 @@ import { keptName } from '../../log/file-names.ts';
 import { txnTimeMs } from '../../log/log-entry.ts';
 import { Since } from '../../zab/declaration.ts';
 import type { Term } from '../../zab/election/pre-vote.ts';
+import type { LearnerHost } from '../../zab/learner/learner-host.ts';
 import { Learner } from '../../zab/learner/learner.ts';
 import { isSynchronised } from '../../zab/learner/learner-step.ts';
+import type { PacketLink } from '../../zab/links.ts';
 import type { Packet } from '../../zab/packet.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import type { Vote } from '../../zab/vote.ts';
-import type { LearnerHost, PacketLink } from '../../zab/zab-host.ts';
 import { TRANSFER_MS_MAX, type Upstream } from '../clients/kept-clients.ts';
 import type { Campaign } from '../member/campaign.ts';
 import type { LearnerMaster } from '../member/learner-masters.ts';
@@ -224,7 +225,7 @@ export class Learning extends RoleHost implements LearnerHost {
     server.stats.learnerProposalReceivedCount++;
     if (end - start < TXN_HEADER_BYTES) return;
     server.stats.proposalMs.add(server.sinceOrder(buffer, start));
-    server.proposedMs = txnTimeMs(buffer, start);
+    server.logTimer.proposedMs = txnTimeMs(buffer, start);
   }
 
   onLinkClosed(link: QuorumLink, reason: string): void {
@@ -260,7 +261,7 @@ export class Learning extends RoleHost implements LearnerHost {
       this.#truncationEnd = done ? 'done' : 'impossible';
       return;
     }
-    this.server.reload(() => {
+    this.server.loader.reload(() => {
       this.isMemoryUnbacked = false;
       if (this.server.disk.damage === null) this.#truncationEnd = 'done';
       else this.leave("this server's data is damaged");

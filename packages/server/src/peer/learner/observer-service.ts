@@ -8,17 +8,12 @@
 import { distinctHosts, OpCode, ZXID_NONE } from '@zabra/protocol';
 import type { CommittedLog } from '../../zab/committed-log.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
+import type { LearnerOwner, SessionClaim, SyncKind } from '../../zab/leader/leader-host.ts';
 import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';
 import { ObserverMaster, type ObserverMasterHost } from '../../zab/leader/observer-master.ts';
 import type { Learner } from '../../zab/learner/learner.ts';
 import type { ForwardedRequest } from '../../zab/packet.ts';
-import type {
-  HistoryStream,
-  LearnerOwner,
-  SessionClaim,
-  SnapshotStream,
-  SyncKind,
-} from '../../zab/zab-host.ts';
+import type { HistoryStream, SnapshotStream } from '../../zab/zab-storage.ts';
 import type { QuorumLink } from '../member/peer-links.ts';
 import type { RoleHost } from '../member/role-host.ts';
 import type { LearnerSequencer } from './learner-sequencer.ts';

@@ -7,8 +7,8 @@
 import { epochOf, int64Hex, zxidToHex } from '@zabra/protocol';
 import type { OldFiles } from '../../log/storage.ts';
 import { Standing } from '../../ops/digest-agreement.ts';
+import type { LearnerStateCheck } from '../../zab/learner/learner-host.ts';
 import { hasDigest, isSameDigest, Opinion, type Testimony } from '../../zab/testimony.ts';
-import type { LearnerStateCheck } from '../../zab/zab-host.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { SnapshotIntake } from './snapshot-intake.ts';
 

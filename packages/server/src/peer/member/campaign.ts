@@ -14,23 +14,19 @@ import {
 } from '@zabra/protocol';
 import { Since } from '../../zab/declaration.ts';
 import { ClaimedEpochs } from '../../zab/election/claimed-epochs.ts';
+import type { DeclaredVoter, ElectionHost, MeshHost } from '../../zab/election/election-host.ts';
 import { ElectionMesh } from '../../zab/election/election-mesh.ts';
 import { FastLeaderElection } from '../../zab/election/fast-leader-election.ts';
 import { type HeardVote, HeldVotes } from '../../zab/election/held-votes.ts';
 import { PreVote, type PreVoteHost, type Term } from '../../zab/election/pre-vote.ts';
 import { Reach } from '../../zab/election/reach.ts';
+import type { ElectionLink } from '../../zab/links.ts';
 import type { PreVoteMessage } from '../../zab/pre-vote-message.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import { OtherHistories, SINCE_NEVER, type ToldHistory } from '../../zab/other-histories.ts';
 import { isVoterOfAny, type QuorumVerifier } from '../../zab/quorum-verifier.ts';
 import type { Vote } from '../../zab/vote.ts';
-import type {
-  DeclaredVoter,
-  ElectionHost,
-  ElectionLink,
-  LogLevel,
-  MeshHost,
-} from '../../zab/zab-host.ts';
+import type { LogLevel } from '../../zab/zab-host.ts';
 import { ReadOnlyService } from '../clients/read-only-service.ts';
 import { Candidacy } from './candidacy.ts';
 import type { MemberContext } from './member-context.ts';

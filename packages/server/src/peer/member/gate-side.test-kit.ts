@@ -12,8 +12,8 @@ import {
   writeInit,
 } from '@zabra/protocol';
 import { SaslUsers } from '../../ops/identity/sasl-users.ts';
+import type { ElectionLink } from '../../zab/links.ts';
 import type { Packet } from '../../zab/packet.ts';
-import type { ElectionLink } from '../../zab/zab-host.ts';
 import type { QuorumAuthConfig } from '../api/quorum-auth-config.ts';
 import { type LinkKind, type LogLevel, type Output, Ready } from '../api/ready.ts';
 import { ServerStats } from '../context/server-stats.ts';

@@ -16,7 +16,7 @@ import {
   writeQuorumAuthPacket,
 } from '@zabra/protocol';
 import { DigestMd5, QUORUM_SERVICE } from '../../ops/identity/digest-md5.ts';
-import type { ElectionLink } from '../../zab/zab-host.ts';
+import type { ElectionLink } from '../../zab/links.ts';
 import { memberRefusal } from '../api/member-principals.ts';
 import type { QuorumAuthConfig } from '../api/quorum-auth-config.ts';
 import type { LinkKind, Output, SaslAnswer } from '../api/ready.ts';

@@ -18,9 +18,9 @@ import {
   writeQuorumPacket,
   writeQuorumPacketRange,
 } from '@zabra/protocol';
+import type { ElectionLink, PacketLink } from '../../zab/links.ts';
 import { OwnPacket } from '../../zab/own-packets.ts';
 import type { Packet } from '../../zab/packet.ts';
-import type { ElectionLink, PacketLink } from '../../zab/zab-host.ts';
 import { packetBytesMax } from '../api/options.ts';
 import type { PeerConfig } from '../api/peer-config.ts';
 import type { LinkKind, Output, Ready } from '../api/ready.ts';

@@ -414,7 +414,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     if (appointment?.leaderSid === this.sid) this.#parts.quorumListener.open();
     if (hasServed && !this.#stopping) clients.awaitRole(now + CONNECT_WAIT_MS);
     this.#server.state.discardPending();
-    if (this.#server.isLoading) {
+    if (this.#server.loader.isLoading) {
       this.#reload();
     } else if (role.divergence !== null) {
       this.#reloadAfterSettling = true;
@@ -429,13 +429,13 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     const { membership, reconfiguration } = this.#parts;
     const isRemoved = reconfiguration.appointment !== null && !membership.isListed;
     if (isRemoved || this.#isGoing || this.#stopping || isRestoring) return false;
-    return !this.#reloadAfterSettling && !this.#server.isLoading && divergence === null;
+    return !this.#reloadAfterSettling && !this.#server.loader.isLoading && divergence === null;
   }
 
   #reload(): void {
     this.#reloadAfterSettling = false;
     this.#parts.tail.discard();
-    this.#server.reload(() => this.#lookSoon());
+    this.#server.loader.reload(() => this.#lookSoon());
   }
 
   #settle(): void {

@@ -19,7 +19,7 @@ import {
 } from './parent-limits.ts';
 import { addTo, namespaceOf, type QuotaTotals, quotaTotals } from './quota-totals.ts';
 
-type Server = Pick<ServerContext, 'clock' | 'config' | 'isLoading' | 'log' | 'nowMs' | 'state'>;
+type Server = Pick<ServerContext, 'clock' | 'config' | 'loader' | 'log' | 'nowMs' | 'state'>;
 
 const CHECK_INTERVAL_MS = 1000;
 const WRITE_LOG_INTERVAL_MS = 60_000;
@@ -72,8 +72,8 @@ export class LimitMonitor {
 
   /** Once a turn. */
   tick(): void {
-    const { clock, config, isLoading } = this.#server;
-    if (clock.nowMs < this.#nextCheckMs || isLoading) return;
+    const { clock, config, loader } = this.#server;
+    if (clock.nowMs < this.#nextCheckMs || loader.isLoading) return;
     this.#nextCheckMs = clock.nowMs + CHECK_INTERVAL_MS;
     for (const [key, atMs] of this.#loggedMs) {
       if (clock.nowMs - atMs >= STATE_LOG_INTERVAL_MS) this.#loggedMs.delete(key);

@@ -75,7 +75,7 @@ export class PeerView implements AdminView, MetricView {
     return {
       sid: config.sid,
       role: this.role,
-      phase: this.server.isLoading ? 'recovery' : (member?.phase ?? 'broadcast'),
+      phase: this.server.loader.isLoading ? 'recovery' : (member?.phase ?? 'broadcast'),
       serving: this.serving,
       isInSync: this.serving && this.#isLeaderHeard,
       keepsClients: this.#clients.kept.isInTransfer,

@@ -59,7 +59,7 @@ export class RecentTiming {
     const appliedCount = stats.commitCount - this.#commitCount;
     this.#turnAtMs = clock.nowMs;
     this.#commitCount = stats.commitCount;
-    if (!isServing || this.#server.isLoading) {
+    if (!isServing || this.#server.loader.isLoading) {
       this.#start = null;
       this.#slices.length = 0;
       return;

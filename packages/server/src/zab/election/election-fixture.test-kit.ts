@@ -7,7 +7,7 @@ import { ServerState } from '@zabra/protocol';
 import { makeVerifier, type QuorumVerifier } from '../quorum-verifier.ts';
 import { configOf, THREE_TEXT } from '../script-host.test-kit.ts';
 import type { Vote } from '../vote.ts';
-import type { ElectionHost } from '../zab-host.ts';
+import type { ElectionHost } from './election-host.ts';
 import { FastLeaderElection } from './fast-leader-election.ts';
 
 const { LOOKING, FOLLOWING, LEADING } = ServerState;

@@ -16,10 +16,11 @@ import {
   writeInit,
   writeNotification,
 } from '@zabra/protocol';
+import type { ElectionLink } from '../links.ts';
 import type { PreVoteMessage } from '../pre-vote-message.ts';
 import { bytesOf, configOf, ScriptLink, THREE_TEXT } from '../script-host.test-kit.ts';
 import type { Vote } from '../vote.ts';
-import type { ElectionLink, MeshHost } from '../zab-host.ts';
+import type { MeshHost } from './election-host.ts';
 import { ElectionMesh } from './election-mesh.ts';
 
 export function vote(zxid: number): Vote {

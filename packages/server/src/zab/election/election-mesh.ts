@@ -25,6 +25,7 @@ import {
 } from '@zabra/protocol';
 import { declare, readDeclaration, Since } from '../declaration.ts';
 import { electionAddresses, type Member } from '../ensemble-config.ts';
+import type { ElectionLink } from '../links.ts';
 import {
   PreVoteKind,
   type PreVoteMessage,
@@ -32,7 +33,7 @@ import {
   writePreVote,
 } from '../pre-vote-message.ts';
 import type { Vote } from '../vote.ts';
-import type { ElectionLink, MeshHost } from '../zab-host.ts';
+import type { MeshHost } from './election-host.ts';
 import { ElectionPeer, type ElectionPeerOwner } from './election-peer.ts';
 
 export interface MeshOptions {

@@ -16,7 +16,7 @@ import {
   NOTIFICATION_BYTES_MAX,
   type Prng,
 } from '@zabra/protocol';
-import type { ElectionLink } from '../zab-host.ts';
+import type { ElectionLink } from '../links.ts';
 
 /** Messages are written while fewer bytes than this are unsent, which is a few hundred messages. */
 const UNSENT_BYTES_MAX = 64 * 1024;

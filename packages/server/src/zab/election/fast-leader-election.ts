@@ -14,8 +14,8 @@
 import { ServerState, SID_NONE, ZXID_MIN, ZXID_NONE, zxidToHex } from '@zabra/protocol';
 import { hasQuorumOfAll, isVoterOfAny, type QuorumVerifier } from '../quorum-verifier.ts';
 import { sameLookingVote, supports, type Vote } from '../vote.ts';
-import type { ElectionHost } from '../zab-host.ts';
 import { type Candidate, CandidateOrder } from './candidate-order.ts';
+import type { ElectionHost } from './election-host.ts';
 import { ToldAskers } from './told-askers.ts';
 import { VotesAhead } from './votes-ahead.ts';
 

@@ -12,7 +12,7 @@ import { RingQueue } from '@zabra/protocol';
 import { sizeOf } from '../committed-log.ts';
 import type { Proposal } from '../proposal.ts';
 import { backlogBytesOf } from '../queue-limits.ts';
-import type { ZabLimits } from '../zab-host.ts';
+import type { ZabLimits } from '../zab-limits.ts';
 
 /** What a transaction takes beyond its own bytes: in a packet, in a log, or as an object. */
 const OVERHEAD_BYTES = 64;

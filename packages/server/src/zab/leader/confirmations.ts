@@ -6,16 +6,16 @@
 
 import { STAMPS_PER_MS } from '../heartbeat.ts';
 import { hasQuorumOfAll } from '../quorum-verifier.ts';
-import type { LeaderHost } from '../zab-host.ts';
+import type { QuorumHost } from './leader-host.ts';
 
 export class Confirmations {
-  readonly #host: Pick<LeaderHost, 'sid' | 'verifiers'>;
+  readonly #host: QuorumHost;
   /** By sid, the highest stamp that a voter has sent back. */
   readonly #stamps = new Map<number, number>();
   readonly #isOwn = (sid: number): boolean => sid === this.#host.sid;
   #confirmedMs: number = Number.NEGATIVE_INFINITY;
 
-  constructor(host: Pick<LeaderHost, 'sid' | 'verifiers'>) {
+  constructor(host: QuorumHost) {
     this.#host = host;
   }
 

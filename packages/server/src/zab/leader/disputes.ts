@@ -26,7 +26,8 @@ import {
   Opinion,
   type Testimony,
 } from '../testimony.ts';
-import type { LeaderHost } from '../zab-host.ts';
+import type { LoggerHost, StateHost } from '../zab-host.ts';
+import type { LeaderEventsHost, QuorumHost } from './leader-host.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 
 const MATCHED = 2;
@@ -39,14 +40,16 @@ interface DisputesOwner {
   onSync(learner: LearnerHandler, answer: () => void): void;
 }
 
+type DisputesHost = QuorumHost & StateHost & LoggerHost & Pick<LeaderEventsHost, 'onDisputed'>;
+
 export class Disputes {
-  readonly #host: LeaderHost;
+  readonly #host: DisputesHost;
   readonly #owner: DisputesOwner;
   readonly #handlers: ReadonlyMap<number, LearnerHandler>;
   /** Learners that are waiting for a decision. */
   readonly #open = new Set<LearnerHandler>();
 
-  constructor(host: LeaderHost, owner: DisputesOwner) {
+  constructor(host: DisputesHost, owner: DisputesOwner) {
     this.#host = host;
     this.#owner = owner;
     this.#handlers = owner.handlers;

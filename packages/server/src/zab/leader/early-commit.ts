@@ -10,17 +10,20 @@
 import { Since } from '../declaration.ts';
 import { OwnPacket } from '../own-packets.ts';
 import { hasQuorumOfAll } from '../quorum-verifier.ts';
-import type { LeaderHost } from '../zab-host.ts';
+import type { TimingHost } from '../zab-host.ts';
+import type { QuorumHost } from './leader-host.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 
+type EarlyCommitHost = QuorumHost & Pick<TimingHost, 'limits'>;
+
 export class EarlyCommit {
-  readonly #host: Pick<LeaderHost, 'sid' | 'verifiers' | 'limits'>;
+  readonly #host: EarlyCommitHost;
   /** By sid, the highest zxid that was reported, on any connection. */
   readonly #reported = new Map<number, number>();
   /** By sid, the number of answers that must arrive before any later commit. */
   readonly #owed = new Map<number, number>();
 
-  constructor(host: Pick<LeaderHost, 'sid' | 'verifiers' | 'limits'>) {
+  constructor(host: EarlyCommitHost) {
     this.#host = host;
   }
 

@@ -19,10 +19,12 @@
 
 import { copyBytes } from '@zabra/protocol';
 import { Since } from '../declaration.ts';
+import type { PacketLink } from '../links.ts';
 import { OwnPacket } from '../own-packets.ts';
 import type { Packet } from '../packet.ts';
 import { isVoterOfAny } from '../quorum-verifier.ts';
-import type { LeaderHost, PacketLink } from '../zab-host.ts';
+import type { LoggerHost, RoleEndHost, TimingHost } from '../zab-host.ts';
+import type { LeaderEventsHost, QuorumHost } from './leader-host.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 
 /** How long the next leader may take to be ready, ms. */
@@ -62,8 +64,14 @@ function hasRoom({ headroom, wasStarved }: LearnerHandler): boolean {
   return headroom.refusals === 0 && !wasStarved;
 }
 
+export type HandOverHost = QuorumHost &
+  TimingHost &
+  LoggerHost &
+  Pick<LeaderEventsHost, 'onDraining'> &
+  Pick<RoleEndHost, 'onHandOver'>;
+
 export class HandOver {
-  readonly #host: LeaderHost;
+  readonly #host: HandOverHost;
   readonly #owner: HandOverOwner;
   #stage: 'idle' | 'preparing' | 'draining' | 'over' = 'idle';
   /** Our own sid for a transfer to ourselves; NOBODY when we only drain. */
@@ -75,7 +83,7 @@ export class HandOver {
   #deferred: Deferred[] = [];
   #deferredBytes = 0;
 
-  constructor(host: LeaderHost, owner: HandOverOwner) {
+  constructor(host: HandOverHost, owner: HandOverOwner) {
     this.#host = host;
     this.#owner = owner;
   }

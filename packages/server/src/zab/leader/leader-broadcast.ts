@@ -14,11 +14,12 @@ import { Since } from '../declaration.ts';
 import { OwnPacket } from '../own-packets.ts';
 import type { Proposal } from '../proposal.ts';
 import { encodeTestimony, hasDigest } from '../testimony.ts';
-import type { LeaderHost } from '../zab-host.ts';
+import type { CommitHost, LoggerHost, StateHost, StorageHost, TimingHost } from '../zab-host.ts';
 import { Backlog } from './backlog.ts';
 import { Confirmations } from './confirmations.ts';
 import { designateLeader } from './designated-leader.ts';
 import { EarlyCommit } from './early-commit.ts';
+import type { EnsembleHost, LeaderEventsHost, QuorumHost, SyncSourceHost } from './leader-host.ts';
 import { LearnerFeed } from './learner-feed.ts';
 import { LearnerHandler } from './learner-handler.ts';
 import { LearnerSync, type LearnerSyncOwner } from './learner-sync.ts';
@@ -37,9 +38,19 @@ export interface BroadcastOwner extends LearnerSyncOwner {
   leave(reason: string): void;
 }
 
+type BroadcastHost = QuorumHost &
+  EnsembleHost &
+  StorageHost &
+  CommitHost &
+  StateHost &
+  SyncSourceHost &
+  TimingHost &
+  LoggerHost &
+  Pick<LeaderEventsHost, 'onAcked'>;
+
 export class LeaderBroadcast {
   readonly backlog: Backlog;
-  readonly #host: LeaderHost;
+  readonly #host: BroadcastHost;
   readonly #owner: BroadcastOwner;
   readonly #sync: LearnerSync;
   readonly #proposals: Proposals;
@@ -52,7 +63,7 @@ export class LeaderBroadcast {
   /** Another server leads after the last commit; the next epoch decides about later proposals. */
   #isRetired = false;
 
-  constructor(host: LeaderHost, owner: BroadcastOwner, epoch: number) {
+  constructor(host: BroadcastHost, owner: BroadcastOwner, epoch: number) {
     this.#host = host;
     this.#owner = owner;
     this.#sync = new LearnerSync(host, owner);

@@ -13,7 +13,8 @@
 
 import { EPOCH_MAX } from '@zabra/protocol';
 import { hasQuorumOfAll } from '../quorum-verifier.ts';
-import type { LeaderHost } from '../zab-host.ts';
+import type { LoggerHost, MembershipHost, StorageHost, TimingHost } from '../zab-host.ts';
+import type { DiscoveryHost, QuorumHost } from './leader-host.ts';
 
 /** An accepted epoch this far above ours indicates a faulty or malicious learner. */
 export const EPOCH_JUMP_MAX = 1 << 16;
@@ -24,8 +25,15 @@ const MOST_VOLUMES_LOST =
 
 export type DiscoveryStage = 'promises' | 'epoch-acks' | 'syncing-log' | 'storing-current' | 'done';
 
+type LeaderDiscoveryHost = DiscoveryHost &
+  QuorumHost &
+  MembershipHost &
+  StorageHost &
+  TimingHost &
+  LoggerHost;
+
 export class LeaderDiscovery {
-  readonly #host: LeaderHost;
+  readonly #host: LeaderDiscoveryHost;
   #stage: DiscoveryStage = 'promises';
   /** Each stage times out after initLimit, including "done", which waits for ACKs of NEWLEADER. */
   #deadlineMs: number;
@@ -46,7 +54,7 @@ export class LeaderDiscovery {
   readonly #lastZxid: number;
   readonly #acceptedEpoch: number;
 
-  constructor(host: LeaderHost) {
+  constructor(host: LeaderDiscoveryHost) {
     this.#host = host;
     this.#deadlineMs = this.#initDeadline();
     this.#currentEpoch = host.storage.currentEpoch;

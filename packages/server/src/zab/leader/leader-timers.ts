@@ -10,9 +10,10 @@
  * - The leader's own disk or CPU holds the ensemble back.
  */
 
-import type { LeaderHost } from '../zab-host.ts';
-import { HandOver, type HandOverOwner } from './hand-over.ts';
+import type { TimingHost } from '../zab-host.ts';
+import { HandOver, type HandOverOwner, type HandOverHost } from './hand-over.ts';
 import type { LeaderDiscovery } from './leader-discovery.ts';
+import type { QuorumHost } from './leader-host.ts';
 import { LeaderRetirement } from './leader-retirement.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 import { hasLiveQuorum, lateness } from './learner-liveness.ts';
@@ -30,10 +31,12 @@ export interface LeaderTimersOwner extends HandOverOwner, Pinged {
   drop(handler: LearnerHandler, why: string): void;
 }
 
+type LeaderTimersHost = QuorumHost & TimingHost & HandOverHost;
+
 export class LeaderTimers {
   readonly handOver: HandOver;
   readonly pulse: PingSchedule;
-  readonly #host: LeaderHost;
+  readonly #host: LeaderTimersHost;
   readonly #owner: LeaderTimersOwner;
   readonly #discovery: LeaderDiscovery;
   readonly #retirement: LeaderRetirement;
@@ -43,7 +46,7 @@ export class LeaderTimers {
   readonly #starved: StarvedLeader;
   #learnerCount = 0;
 
-  constructor(host: LeaderHost, owner: LeaderTimersOwner, discovery: LeaderDiscovery) {
+  constructor(host: LeaderTimersHost, owner: LeaderTimersOwner, discovery: LeaderDiscovery) {
     const { initLimitTicks, tickTimeMs } = host.limits;
     this.handOver = new HandOver(host, owner);
     this.#host = host;

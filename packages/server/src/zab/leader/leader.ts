@@ -26,13 +26,14 @@ import {
 import { Since, ZABRA_VERSION } from '../declaration.ts';
 import { EPOCH_UNKNOWN } from '../election/claimed-epochs.ts';
 import { encodeLeaderInfo, readAppliedZxid } from '../learner-info.ts';
+import type { PacketLink } from '../links.ts';
 import { OwnPacket } from '../own-packets.ts';
 import { type Packet, readData } from '../packet.ts';
 import { hasQuorumOfAll } from '../quorum-verifier.ts';
-import type { LeaderHost, PacketLink } from '../zab-host.ts';
 import { Disputes } from './disputes.ts';
 import { type BroadcastOwner, LeaderBroadcast } from './leader-broadcast.ts';
 import { LeaderDiscovery } from './leader-discovery.ts';
+import type { LeaderHost } from './leader-host.ts';
 import { LeaderTimers, type LeaderTimersOwner } from './leader-timers.ts';
 import { LearnerConnections } from './learner-connections.ts';
 import type { LearnerHandler } from './learner-handler.ts';

@@ -6,8 +6,9 @@
 
 import { JuteWriter, PacketType, zxidToHex } from '@zabra/protocol';
 import type { CommittedLog } from '../committed-log.ts';
+import type { PacketLink } from '../links.ts';
 import type { Proposal } from '../proposal.ts';
-import type { HistoryStream, PacketLink, SnapshotStream } from '../zab-host.ts';
+import type { HistoryStream, SnapshotStream } from '../zab-storage.ts';
 
 /** More of the body is written while fewer bytes than this are unsent. */
 const UNSENT_BYTES_MAX = 1 << 20;

@@ -4,7 +4,8 @@
  * long DIFFs that are being sent. The object that owns it interprets the packets.
  */
 
-import type { PacketLink, ZabHost } from '../zab-host.ts';
+import type { PacketLink } from '../links.ts';
+import type { LoggerHost, TimingHost } from '../zab-host.ts';
 import { LearnerHandler } from './learner-handler.ts';
 
 /** How long a new connection waits to replace a silent one with its sid. */
@@ -12,7 +13,7 @@ const CONTEST_TICKS = 2;
 /** The limit on connections that have not sent a hello. Above it, the oldest is closed. */
 const SILENT_MAX = 64;
 
-export interface ConnectionsHost extends Pick<ZabHost, 'nowMs' | 'log' | 'limits'> {
+export interface ConnectionsHost extends TimingHost, LoggerHost {
   /** Called when a learner disconnects. It no longer owns any session. */
   onLearnerGone(learner: LearnerHandler): void;
 }

@@ -14,17 +14,20 @@
 
 import { JuteWriter, PacketType, RingQueue, zxidToHex } from '@zabra/protocol';
 import { Since } from '../declaration.ts';
+import type { PacketLink } from '../links.ts';
 import type { Proposal } from '../proposal.ts';
 import { backlogBytesOf } from '../queue-limits.ts';
-import type { HistoryStream, LeaderHost, PacketLink } from '../zab-host.ts';
+import type { LoggerHost, TimingHost } from '../zab-host.ts';
+import type { HistoryStream } from '../zab-storage.ts';
 import { type Backlog, weightOf } from './backlog.ts';
+import type { SyncSourceHost } from './leader-host.ts';
 import { SendWindow } from './send-window.ts';
 
 const SID_BYTES = 8;
 /** The limit on waiting packets, which is more than a learner's clients may have in flight. */
 const WAITING_MAX = 65_536;
 
-export type FeedHost = Pick<LeaderHost, 'limits' | 'pace' | 'log' | 'openLog'>;
+export type FeedHost = TimingHost & LoggerHost & Pick<SyncSourceHost, 'openLog'>;
 
 export interface FedLearner {
   readonly sid: number;

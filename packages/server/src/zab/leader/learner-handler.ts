@@ -12,10 +12,12 @@
 import { assert, type Id, int64Hex, JuteWriter, PacketType, ZXID_NONE } from '@zabra/protocol';
 import { Since } from '../declaration.ts';
 import { Hearing } from '../hearing.ts';
+import type { PacketLink } from '../links.ts';
 import { OwnPacket, type Slack } from '../own-packets.ts';
 import type { Proposal } from '../proposal.ts';
 import { encodeTestimony, hasDigest, type Testimony, type TreeWitness } from '../testimony.ts';
-import type { HistoryStream, LearnerOwner, PacketLink, SnapshotStream } from '../zab-host.ts';
+import type { HistoryStream, SnapshotStream } from '../zab-storage.ts';
+import type { LearnerOwner } from './leader-host.ts';
 import { type LearnerBody, SnapshotBody } from './learner-body.ts';
 import type { FedLearner, LearnerFeed } from './learner-feed.ts';
 import { RoundTrips } from './round-trips.ts';

@@ -10,7 +10,8 @@ import { Since } from '../declaration.ts';
 import { memberOf } from '../ensemble-config.ts';
 import { decodeLearnerInfo } from '../learner-info.ts';
 import type { Packet } from '../packet.ts';
-import type { LeaderHost } from '../zab-host.ts';
+import type { IdentityHost } from '../zab-host.ts';
+import type { EnsembleHost } from './leader-host.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 
 /** Validates a learner's accepted epoch against the owner's epoch. */
@@ -18,7 +19,7 @@ export interface EpochValidator {
   objectionTo(acceptedEpoch: number): string | null;
 }
 
-export type LearnerHelloHost = Pick<LeaderHost, 'sid' | 'ensemble' | 'reconfig'>;
+export type LearnerHelloHost = IdentityHost & Pick<EnsembleHost, 'ensemble' | 'reconfig'>;
 
 export class LearnerHello {
   readonly #host: LearnerHelloHost;

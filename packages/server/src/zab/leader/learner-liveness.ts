@@ -7,7 +7,7 @@
 import { type EnsembleConfig, memberOf } from '../ensemble-config.ts';
 import type { MemberPace } from '../member-pace.ts';
 import { hasQuorumOfAll, type QuorumVerifier } from '../quorum-verifier.ts';
-import type { ZabLimits } from '../zab-host.ts';
+import type { ZabLimits } from '../zab-limits.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 
 /** Call once per turn. Returns why the learner must be disconnected, or null. */

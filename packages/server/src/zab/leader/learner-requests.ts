@@ -11,8 +11,9 @@ import { Since } from '../declaration.ts';
 import { decodeStamp, REPORT_BYTES, readReport, STAMPS_PER_MS } from '../heartbeat.ts';
 import { OwnPacket } from '../own-packets.ts';
 import type { ForwardedRequest, Packet } from '../packet.ts';
-import type { LeaderHost } from '../zab-host.ts';
+import type { LoggerHost, TimingHost } from '../zab-host.ts';
 import type { HandOver } from './hand-over.ts';
+import type { ForwardingHost } from './leader-host.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 
 const SESSION_BYTES = 8;
@@ -28,10 +29,7 @@ const TICKET_BYTES = 32;
 const SYNCS_MAX = 65536;
 const NO_IDENTITIES: readonly Id[] = [];
 
-export type RequestsHost = Pick<
-  LeaderHost,
-  'log' | 'exactNowMs' | 'onLearnerRequest' | 'onRevalidate' | 'onKeptSession' | 'onTouch'
->;
+export type RequestsHost = ForwardingHost & LoggerHost & Pick<TimingHost, 'exactNowMs'>;
 
 export interface RequestsOwner {
   /** Handles a client's sync. `answer` is called in request order. */

@@ -8,7 +8,8 @@ import { PacketType, ZXID_NONE, zxidToHex } from '@zabra/protocol';
 import type { CommittedLog } from '../committed-log.ts';
 import { Since } from '../declaration.ts';
 import { matchPointIn } from '../match-point.ts';
-import type { LeaderHost, SyncKind } from '../zab-host.ts';
+import type { LoggerHost, StateHost, TimingHost } from '../zab-host.ts';
+import type { SyncKind, SyncSourceHost } from './leader-host.ts';
 import { HistoryBody } from './learner-body.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 import { keepsClients, planSync, SNAP_PLAN, type SyncPlan } from './synchronization.ts';
@@ -20,10 +21,7 @@ const SNAPSHOTS_MAX = 10;
  */
 const SEARCH_PART = 3;
 
-export type LearnerSyncHost = Pick<
-  LeaderHost,
-  'limits' | 'nowMs' | 'log' | 'openSnapshot' | 'openHistory' | 'onSynchronise' | 'witness'
->;
+export type LearnerSyncHost = SyncSourceHost & TimingHost & LoggerHost & Pick<StateHost, 'witness'>;
 
 export interface LearnerSyncOwner {
   readonly handlers: ReadonlyMap<number, LearnerHandler>;

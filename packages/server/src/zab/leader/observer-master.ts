@@ -23,12 +23,14 @@ import {
 import { CommittedLog } from '../committed-log.ts';
 import { Since, ZABRA_VERSION } from '../declaration.ts';
 import { encodeLeaderInfo, readAppliedZxid } from '../learner-info.ts';
+import type { PacketLink } from '../links.ts';
 import { OwnPacket } from '../own-packets.ts';
 import { type ForwardedRequest, type Packet, readData } from '../packet.ts';
 import type { Proposal } from '../proposal.ts';
 import { decodeTestimony, encodeTestimony, hasDigest, Opinion } from '../testimony.ts';
-import type { LeaderHost, PacketLink, ZabHost } from '../zab-host.ts';
+import type { CommitHost, IdentityHost, StateHost } from '../zab-host.ts';
 import { Backlog } from './backlog.ts';
+import type { DiscoveryHost, EnsembleHost, ForwardingHost, SyncSourceHost } from './leader-host.ts';
 import { type ConnectionsHost, LearnerConnections } from './learner-connections.ts';
 import { LearnerFeed } from './learner-feed.ts';
 import type { LearnerHandler } from './learner-handler.ts';
@@ -43,16 +45,14 @@ import { type Pinged, PingSchedule } from './ping-schedule.ts';
  * forwarded to its leader in arrival order.
  */
 export interface ObserverMasterHost
-  extends Pick<
-      ZabHost,
-      'sid' | 'pace' | 'exactNowMs' | 'committedLog' | 'reconfig' | 'lastProcessedZxid' | 'witness'
-    >,
+  extends IdentityHost,
+    StateHost,
+    SyncSourceHost,
+    ForwardingHost,
     ConnectionsHost,
-    Pick<LeaderHost, 'ensemble' | 'historyId' | 'openSnapshot' | 'openHistory' | 'onSynchronise'>,
-    Pick<
-      LeaderHost,
-      'openLog' | 'onLearnerRequest' | 'onRevalidate' | 'onKeptSession' | 'onTouch'
-    > {
+    Pick<CommitHost, 'committedLog'>,
+    Pick<EnsembleHost, 'ensemble' | 'reconfig'>,
+    Pick<DiscoveryHost, 'historyId'> {
   /** The configuration text for NEWLEADER. */
   readonly ensembleText: string;
   /** The version that this epoch's leader declared; 0 for an Apache member. */

@@ -6,10 +6,8 @@
  */
 
 import { encodeBeat, encodeStamp, STAMPS_PER_MS } from '../heartbeat.ts';
-import type { ZabHost } from '../zab-host.ts';
+import type { TimingHost } from '../zab-host.ts';
 import type { LearnerHandler } from './learner-handler.ts';
-
-type PulseHost = Pick<ZabHost, 'limits' | 'pace' | 'nowMs'>;
 
 export interface Pinged {
   readonly handlers: Map<number, LearnerHandler>;
@@ -22,12 +20,12 @@ export interface Pinged {
 export class PingSchedule {
   /** The stamp of the last round. Every later round has a higher one. */
   stamp = 0;
-  readonly #host: PulseHost;
+  readonly #host: TimingHost;
   readonly #owner: Pinged;
   #nextMs = 0;
   #isRoundWanted = false;
 
-  constructor(host: PulseHost, owner: Pinged) {
+  constructor(host: TimingHost, owner: Pinged) {
     this.#host = host;
     this.#owner = owner;
   }

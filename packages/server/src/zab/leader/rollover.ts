@@ -9,7 +9,7 @@
  */
 
 import { counterOf } from '@zabra/protocol';
-import type { LeaderHost } from '../zab-host.ts';
+import type { IdentityHost, LoggerHost, TimingHost } from '../zab-host.ts';
 import type { HandOver } from './hand-over.ts';
 
 /** Rollover starts with this many zxids left, which lasts seconds on the busiest ensemble. */
@@ -21,13 +21,15 @@ const LAST_ONE_IN = 16;
 /** The interval between attempts, in ms. */
 const RETRY_MS = 1000;
 
+type RolloverHost = IdentityHost & TimingHost & LoggerHost;
+
 export class Rollover {
-  readonly #host: LeaderHost;
+  readonly #host: RolloverHost;
   readonly #handOver: HandOver;
   readonly #reserve: number;
   #retryAtMs = 0;
 
-  constructor(host: LeaderHost, handOver: HandOver) {
+  constructor(host: RolloverHost, handOver: HandOver) {
     const { zxidsPerEpoch } = host.limits;
     this.#host = host;
     this.#handOver = handOver;

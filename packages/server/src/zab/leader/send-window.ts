@@ -10,8 +10,9 @@
  */
 
 import { RingQueue } from '@zabra/protocol';
+import type { PacketLink } from '../links.ts';
 import { queueBytesOf } from '../queue-limits.ts';
-import type { PacketLink, ZabHost } from '../zab-host.ts';
+import type { TimingHost } from '../zab-host.ts';
 
 /** The part of a queue that may be unacknowledged. The learner's own queue may be a bit smaller. */
 const QUEUE_PART = 7 / 8;
@@ -27,7 +28,7 @@ const TURN_BYTES_MAX = 4 << 20;
 export class SendWindow {
   /** The weight of the transactions that were sent and not acknowledged. */
   inFlightBytes = 0;
-  readonly #host: Pick<ZabHost, 'limits' | 'pace'>;
+  readonly #host: Pick<TimingHost, 'limits' | 'pace'>;
   readonly #link: PacketLink;
   /** The weight of each of them. Invariant: their zxids are consecutive, and end at `#lastZxid`. */
   readonly #weights = new RingQueue<number>();
@@ -39,7 +40,7 @@ export class SendWindow {
   #probeMs = -1;
   #probeBytes = 0;
 
-  constructor(host: Pick<ZabHost, 'limits' | 'pace'>, link: PacketLink) {
+  constructor(host: Pick<TimingHost, 'limits' | 'pace'>, link: PacketLink) {
     this.#host = host;
     this.#link = link;
   }

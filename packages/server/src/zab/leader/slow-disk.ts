@@ -10,7 +10,7 @@
  * transaction. Voters that it cannot reach may then form a quorum with its followers.
  */
 
-import type { LeaderHost } from '../zab-host.ts';
+import type { LoggerHost, TimingHost } from '../zab-host.ts';
 import type { HandOver } from './hand-over.ts';
 
 /** The leader transfers leadership once it has kept its followers idle for this many ticks. */
@@ -18,8 +18,10 @@ const TRANSFER_TICKS = 1 / 2;
 /** So a leader stays if its followers are idle for less than a third of the time. */
 const FORGIVEN_PART = 1 / 2;
 
+type SlowDiskHost = TimingHost & LoggerHost;
+
 export class SlowDisk {
-  readonly #host: LeaderHost;
+  readonly #host: SlowDiskHost;
   readonly #handOver: HandOver;
   #tickedMs: number;
   #idleMs = 0;
@@ -31,7 +33,7 @@ export class SlowDisk {
   /** The earliest time for the next attempt at a transfer. */
   #retryMs = 0;
 
-  constructor(host: LeaderHost, handOver: HandOver) {
+  constructor(host: SlowDiskHost, handOver: HandOver) {
     this.#host = host;
     this.#handOver = handOver;
     this.#tickedMs = host.nowMs();

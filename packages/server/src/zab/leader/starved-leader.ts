@@ -6,17 +6,20 @@
 
 import { Since } from '../declaration.ts';
 import { hasQuorumOfAll } from '../quorum-verifier.ts';
-import type { LeaderHost } from '../zab-host.ts';
+import type { LoggerHost, TimingHost } from '../zab-host.ts';
 import type { HandOver } from './hand-over.ts';
+import type { QuorumHost } from './leader-host.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 
+type StarvedLeaderHost = QuorumHost & TimingHost & LoggerHost;
+
 export class StarvedLeader {
-  readonly #host: LeaderHost;
+  readonly #host: StarvedLeaderHost;
   readonly #handOver: HandOver;
   /** The earliest time for the next attempt. */
   #retryMs = 0;
 
-  constructor(host: LeaderHost, handOver: HandOver) {
+  constructor(host: StarvedLeaderHost, handOver: HandOver) {
     this.#host = host;
     this.#handOver = handOver;
   }

@@ -15,7 +15,7 @@
 
 import { counterOf, epochOf, ZXID_NONE } from '@zabra/protocol';
 import type { CommittedLog } from '../committed-log.ts';
-import type { SyncKind } from '../zab-host.ts';
+import type { SyncKind } from './leader-host.ts';
 
 /** `zxid` goes in the DIFF or TRUNC. History follows from index `from`, as PROPOSAL and COMMIT. */
 export interface SyncPlan {

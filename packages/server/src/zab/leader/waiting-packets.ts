@@ -9,7 +9,7 @@ import {
   writeQuorumPacket,
   writeQuorumPacketRange,
 } from '@zabra/protocol';
-import type { PacketLink } from '../zab-host.ts';
+import type { PacketLink } from '../links.ts';
 
 const BLOCK_BYTES = 256 * 1024;
 /** The size of the first block, which is small because the queue is usually short. */

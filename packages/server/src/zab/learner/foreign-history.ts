@@ -8,10 +8,15 @@
 import { EMPTY_BYTES, PacketType, zxidToHex } from '@zabra/protocol';
 import { isOneHistory, matchPointIn } from '../match-point.ts';
 import type { Packet } from '../packet.ts';
-import type { LearnerHost } from '../zab-host.ts';
+import type { CommitHost, StorageHost } from '../zab-host.ts';
+import type { HistoryGuardHost } from './learner-host.ts';
+
+type ForeignHistoryHost = StorageHost &
+  Pick<CommitHost, 'committedLog'> &
+  Pick<HistoryGuardHost, 'writtenSince'>;
 
 /** Returns why our history is not part of the leader's despite compatible zxids, or null. */
-export function whyForeign(host: LearnerHost, packet: Packet): string | null {
+export function whyForeign(host: ForeignHistoryHost, packet: Packet): string | null {
   const { type, buffer, start, end } = packet;
   const { storage, committedLog } = host;
   const { lastLoggedZxid, committedZxid } = storage;

@@ -7,14 +7,16 @@
  */
 
 import type { HostPort } from '@zabra/protocol';
-import type { LearnerHost, PacketLink } from '../zab-host.ts';
+import type { PacketLink } from '../links.ts';
+import type { TimingHost } from '../zab-host.ts';
+import type { DialHost } from './learner-host.ts';
 
 const TRIES_MAX = 25;
 const REDIALS_MAX = 3;
 const RETRY_AFTER_MS = 20;
 
 export class LeaderDial {
-  readonly #host: LearnerHost;
+  readonly #host: DialHost & TimingHost;
   readonly #addresses: readonly HostPort[];
   /** Dials in progress by link id. */
   readonly #dials = new Map<number, PacketLink>();
@@ -25,7 +27,7 @@ export class LeaderDial {
   readonly #untilMs: number;
   #failure: string | null = null;
 
-  constructor(host: LearnerHost, addresses: readonly HostPort[]) {
+  constructor(host: DialHost & TimingHost, addresses: readonly HostPort[]) {
     this.#host = host;
     this.#addresses = addresses;
     this.#untilMs = host.nowMs() + host.dialLimitTicks * host.limits.tickTimeMs;

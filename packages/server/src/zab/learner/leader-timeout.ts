@@ -7,20 +7,23 @@
 
 import { Since } from '../declaration.ts';
 import type { Beat } from '../heartbeat.ts';
-import type { LearnerHost } from '../zab-host.ts';
+import type { TimingHost } from '../zab-host.ts';
+import type { HandshakeHost } from './learner-host.ts';
 import { isSynchronised, type LearnerStep } from './learner-step.ts';
+
+type LeaderTimeoutHost = TimingHost & Pick<HandshakeHost, 'leaderVersion'>;
 
 export class LeaderTimeout {
   /** The start of this learner's lease. */
   confirmedMs: number = Number.NEGATIVE_INFINITY;
   /** When bytes last arrived from the leader. */
   heardMs: number;
-  readonly #host: LearnerHost;
+  readonly #host: LeaderTimeoutHost;
   /** The last PING of a leader that gives leases, and when it arrived. */
   #beat: Beat | null = null;
   #beatMs = 0;
 
-  constructor(host: LearnerHost) {
+  constructor(host: LeaderTimeoutHost) {
     this.#host = host;
     this.heardMs = host.nowMs();
   }

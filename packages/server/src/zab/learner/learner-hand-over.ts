@@ -17,24 +17,33 @@ import {
   zxidToHex,
 } from '@zabra/protocol';
 import { Since } from '../declaration.ts';
+import type { SessionClaim } from '../leader/leader-host.ts';
+import type { PacketLink } from '../links.ts';
 import { OwnPacket, type Slack } from '../own-packets.ts';
 import type { Packet } from '../packet.ts';
-import type { LearnerHost, PacketLink, SessionClaim } from '../zab-host.ts';
+import type { RoleEndHost, TimingHost } from '../zab-host.ts';
 import type { LearnerHistory, Outcome } from './learner-history.ts';
+import type { HandshakeHost, LearnerEventsHost, SessionsHost } from './learner-host.ts';
 
 const INT_BYTES = 4;
 const LONG_BYTES = 8;
 
+export type LearnerHandOverHost = HandshakeHost &
+  Pick<TimingHost, 'pace'> &
+  Pick<SessionsHost, 'onSessionMoved'> &
+  Pick<LearnerEventsHost, 'onPrepareToLead' | 'onRefusals'> &
+  Pick<RoleEndHost, 'onHandOver'>;
+
 export class LearnerHandOver {
   /** Whether the role ended with a leadership transfer rather than a leader failure. */
   isHandedOver = false;
-  readonly #host: LearnerHost;
+  readonly #host: LearnerHandOverHost;
   readonly #link: PacketLink;
   readonly #history: LearnerHistory;
   readonly #reader = new JuteReader();
   #saidStarved = false;
 
-  constructor(host: LearnerHost, link: PacketLink, history: LearnerHistory) {
+  constructor(host: LearnerHandOverHost, link: PacketLink, history: LearnerHistory) {
     this.#host = host;
     this.#link = link;
     this.#history = history;

@@ -16,16 +16,26 @@ import {
 } from '@zabra/protocol';
 import { Since } from '../declaration.ts';
 import { decodeBeat, writeReport } from '../heartbeat.ts';
+import type { PacketLink } from '../links.ts';
 import { isOwnPacket, OwnPacket } from '../own-packets.ts';
 import type { ForwardedRequest, Packet } from '../packet.ts';
-import type { LearnerHost, PacketLink } from '../zab-host.ts';
+import type { LoggerHost, MembershipHost, TimingHost } from '../zab-host.ts';
 import type { LeaderTimeout } from './leader-timeout.ts';
-import { LearnerHandOver } from './learner-hand-over.ts';
-import { LearnerHistory, type Outcome } from './learner-history.ts';
+import { LearnerHandOver, type LearnerHandOverHost } from './learner-hand-over.ts';
+import { LearnerHistory, type Outcome, type LearnerHistoryHost } from './learner-history.ts';
+import type { RelayHost, SessionsHost } from './learner-host.ts';
 
 /** Data of a REVALIDATE answer: session and a boolean. */
 const REVALIDATED_BYTES = 9;
 const SID_BYTES = 8;
+
+type LearnerTrafficHost = SessionsHost &
+  RelayHost &
+  MembershipHost &
+  TimingHost &
+  LoggerHost &
+  LearnerHistoryHost &
+  LearnerHandOverHost;
 
 export class LearnerTraffic {
   readonly history: LearnerHistory;
@@ -36,7 +46,7 @@ export class LearnerTraffic {
   isHeldBack = false;
   /** Whether the role ended with a reconfiguration rather than a leader failure. */
   isReconfigured = false;
-  readonly #host: LearnerHost;
+  readonly #host: LearnerTrafficHost;
   readonly #link: PacketLink;
   readonly #watch: LeaderTimeout;
   /** When the last report was sent, and the stamp that it returned. */
@@ -47,7 +57,7 @@ export class LearnerTraffic {
   readonly #request = new JuteWriter(1024);
   readonly #ack: (zxid: number) => void;
 
-  constructor(host: LearnerHost, link: PacketLink, watch: LeaderTimeout) {
+  constructor(host: LearnerTrafficHost, link: PacketLink, watch: LeaderTimeout) {
     this.history = new LearnerHistory(host);
     this.handOver = new LearnerHandOver(host, link, this.history);
     this.#watch = watch;

@@ -29,14 +29,15 @@ import {
 import { Since } from '../declaration.ts';
 import { recoveryTimeMs } from '../history-id.ts';
 import { decodeLeaderInfo, encodeEpoch, encodeLearnerInfo } from '../learner-info.ts';
+import type { PacketLink } from '../links.ts';
 import { OwnPacket } from '../own-packets.ts';
 import type { ForwardedRequest, Packet } from '../packet.ts';
 import type { Proposal } from '../proposal.ts';
 import { decodeTestimony, encodeTestimony, Opinion } from '../testimony.ts';
-import type { LearnerHost, PacketLink } from '../zab-host.ts';
 import { whyForeign } from './foreign-history.ts';
 import { LeaderDial } from './leader-dial.ts';
 import { LeaderTimeout } from './leader-timeout.ts';
+import type { LearnerHost } from './learner-host.ts';
 import { type LearnerPhase, type LearnerStep, objectionToEpoch, phaseOf } from './learner-step.ts';
 import { LearnerTraffic } from './learner-traffic.ts';
 
