@@ -14,8 +14,8 @@ import {
   extension,
   Holder,
   keyUsage,
-  type Wanted,
-  type WantedAuthority,
+  type CertificateSpec,
+  type AuthoritySpec,
 } from '#server/io/tls/certificates.test-kit.js';
 import type { Credential } from './tls-probes.ts';
 import { chainPem } from './tls-server.ts';
@@ -30,20 +30,20 @@ export const root = new Authority('Root');
 export const intermediate = new Authority('Intermediate', {}, root);
 export const otherRoot = new Authority('Other root');
 
-export function leaf(wanted: Partial<Wanted> = {}, issuer: Holder = root): Holder {
+export function leaf(wanted: Partial<CertificateSpec> = {}, issuer: Holder = root): Holder {
   return new Holder({ subject: [[CN, 'alice']], ...HERE, ...wanted }, issuer);
 }
 
-export function direct(wanted: Partial<Wanted> = {}, issuer: Holder = root): Credential {
+export function direct(wanted: Partial<CertificateSpec> = {}, issuer: Holder = root): Credential {
   return chainPem([leaf(wanted, issuer)]);
 }
 
-function under(authority: WantedAuthority, wanted: Partial<Wanted> = {}): Credential {
+function under(authority: AuthoritySpec, wanted: Partial<CertificateSpec> = {}): Credential {
   const issuer = new Authority('Issuing CA', authority, root);
   return chainPem([leaf(wanted, issuer), issuer]);
 }
 
-function twoLevels(upperWanted: WantedAuthority, isReversed = false): Credential {
+function twoLevels(upperWanted: AuthoritySpec, isReversed = false): Credential {
   const upper = new Authority('Upper', upperWanted, root);
   const lower = new Authority('Lower', {}, upper);
   return chainPem([leaf({}, lower), ...(isReversed ? [upper, lower] : [lower, upper])]);

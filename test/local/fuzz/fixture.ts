@@ -235,7 +235,7 @@ function makeHost({ config, place }: ServerKind, sid: number): Host {
   const disk = new MemoryDisk({ preallocates: false });
   const ensemble = place === 'alone' ? null : parseEnsembleText(ENSEMBLE).config;
   const full = configOf({ ...config, sid, ensemble });
-  const seed = { config: full, disk, hashes: HASHES, seed: sid };
+  const seed = { config: full, reader: disk, hashes: HASHES, seed: sid };
   return { name: `h${sid}`, disk, peer: new Peer(seed, START_MS, WALL_START_MS) };
 }
 

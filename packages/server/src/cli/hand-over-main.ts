@@ -9,7 +9,7 @@ import { parseHostPort } from '@zabra/protocol';
 import { Deadline } from '../remote/deadline.ts';
 import { askWord, parseSrvr } from '../remote/four-letter-word.ts';
 import { wordTls } from '../remote/session.ts';
-import { EXIT_FAILED, EXIT_INVALID, endWith, say } from './terminal/exit.ts';
+import { EXIT_FAILED, EXIT_INVALID, endWith, print } from './terminal/exit.ts';
 
 export interface HandOverOptions {
   /** Transfers leadership to the given server instead of away from it. */
@@ -34,12 +34,12 @@ export async function runHandOver(address: string, options: HandOverOptions): Pr
     process.stderr.write('Usage: zabra hand-over [--to] [--secure] <host:port>\n');
     process.exit(EXIT_INVALID);
   }
-  const deadline = new Deadline(MOVE_MS_MAX, say);
+  const deadline = new Deadline(MOVE_MS_MAX, print);
   await endWith(EXIT_FAILED, async () => {
     const tls = wordTls(options.secure === true);
     const ask = (word: string): Promise<string> =>
       askWord(at.host, at.port, word, Math.min(ASK_MS_MAX, deadline.leftMs), tls);
-    say(await move(address, ask, options.to === true, deadline));
+    print(await move(address, ask, options.to === true, deadline));
   });
   deadline.end();
 }

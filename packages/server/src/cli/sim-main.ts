@@ -12,7 +12,7 @@ import { simulateScarcity } from '../sim/scarcity/scarcity-run.ts';
 import { type RunCounts, type RunResult, simulateDamage } from '../sim/simulation.ts';
 import { simulateTiming, type TimingResult } from '../sim/timing/timing-run.ts';
 import type { TraceListener } from '../sim/trace.ts';
-import { EXIT_INVALID, fail, outliveReader, say } from './terminal/exit.ts';
+import { EXIT_INVALID, fail, outliveReader, print } from './terminal/exit.ts';
 
 export interface SimArguments {
   /** The first seed, decimal. */
@@ -88,13 +88,13 @@ function runSeeds<C extends Counts>({ seed, count, trace }: SimArguments, kind: 
     }
     const done = index + 1;
     if (done % PROGRESS_SEEDS === 0 && done < seedCount)
-      say(`${done} seeds, ${failureCount} failed`);
-    if (seedCount === 1) say(`trace hash ${result.hash}`);
+      print(`${done} seeds, ${failureCount} failed`);
+    if (seedCount === 1) print(`trace hash ${result.hash}`);
   }
   const seconds = Math.floor((total['simulatedMs'] ?? 0) / 1000);
-  say(`${seedCount} seeds, ${seconds} simulated seconds in ${Date.now() - startedMs} ms`);
-  for (const line of kind.describe(total as C)) say(line);
-  say(`${seedCount - failureCount} of ${seedCount} seeds passed`);
+  print(`${seedCount} seeds, ${seconds} simulated seconds in ${Date.now() - startedMs} ms`);
+  for (const line of kind.describe(total as C)) print(line);
+  print(`${seedCount - failureCount} of ${seedCount} seeds passed`);
   if (failureCount > 0) process.exitCode = EXIT_VIOLATION;
 }
 
@@ -169,7 +169,7 @@ function printer(): TraceListener {
   return {
     onLine: (atUs, where, what) => {
       const at = (atUs / 1000).toFixed(3).padStart(12);
-      say(`${at}  ${where.padEnd(14)} ${what}`);
+      print(`${at}  ${where.padEnd(14)} ${what}`);
     },
   };
 }

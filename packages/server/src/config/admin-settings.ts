@@ -11,9 +11,9 @@ import { ConfigError } from './config-error.ts';
 import type { ConfigValues } from './config-values.ts';
 import { clientTrust, type TlsIdentity, type TlsTrust, tlsIdentity } from './tls-settings.ts';
 
-export type HttpPlace = HostPort;
+export type HttpAddress = HostPort;
 
-export interface AdminSettings extends HttpPlace {
+export interface AdminSettings extends HttpAddress {
   /** URL prefix of the commands. */
   readonly url: string;
   readonly idleMsMax: number;
@@ -48,7 +48,7 @@ export function closedPortWarning(name: 'AdminServer' | 'metrics', reason: strin
  */
 export function adminSettings(
   values: ConfigValues,
-  needed: readonly HttpPlace[],
+  needed: readonly HttpAddress[],
 ): AdminSettings | null {
   const port = values.get('admin.serverPort');
   const isWanted = values.get('admin.enableServer') ?? port !== null;
@@ -57,7 +57,7 @@ export function adminSettings(
   const speaksTls = isForced || values.get('admin.portUnification');
   const clientAuth = values.get('admin.needClientAuth') ? 'need' : 'none';
   const place = { host: values.get('admin.serverAddress'), port: port ?? ADMIN_PORT };
-  const fault = placeFault(place, needed);
+  const fault = addressFault(place, needed);
   if (fault !== null) return closed(values, 'AdminServer', fault);
   const identity = speaksTls ? tried(() => tlsIdentity(values, 'ssl.quorum.')) : null;
   if (identity instanceof ConfigError) return closed(values, 'AdminServer', identity.message);
@@ -105,17 +105,20 @@ export function exposureWarning(admin: AdminSettings): string | null {
 }
 
 /** Null without the Prometheus provider. */
-export function metricsPlace(values: ConfigValues, needed: readonly HttpPlace[]): HttpPlace | null {
+export function metricsAddress(
+  values: ConfigValues,
+  needed: readonly HttpAddress[],
+): HttpAddress | null {
   if (!PROMETHEUS.test(values.get('metricsProvider.className'))) return null;
   const port = values.get('metricsProvider.httpPort');
   if (port < 0) return null;
   const place = { host: values.get('metricsProvider.httpHost'), port };
-  const fault = placeFault(place, needed);
+  const fault = addressFault(place, needed);
   return fault === null ? place : closed(values, 'metrics', fault);
 }
 
 /** An optional port opens first, so it must not take an address that the server needs. */
-function placeFault({ host, port }: HttpPlace, needed: readonly HttpPlace[]): string | null {
+function addressFault({ host, port }: HttpAddress, needed: readonly HttpAddress[]): string | null {
   if (port < 0 || port > PORT_MAX) return `${port} is not a port number`;
   const isTaken =
     port !== 0 && needed.some((other) => other.port === port && mayOverlap(host, other.host));

@@ -14,8 +14,8 @@ import type { ClientAddress, EnsembleConfig } from '../zab/ensemble-config.ts';
 import {
   adminAsksCertificates,
   adminSettings,
-  type HttpPlace,
-  metricsPlace,
+  type HttpAddress,
+  metricsAddress,
 } from './admin-settings.ts';
 import {
   authenticationSettings,
@@ -104,7 +104,7 @@ export function buildSettings(
 
 function edgeSettings(values: ConfigValues, identity: Identity): EdgeSettings {
   const [host, port] = [values.get('zabra.healthAddress'), values.get('zabra.healthPort')];
-  const needed = neededPlaces(values, identity);
+  const needed = neededAddresses(values, identity);
   return {
     directories: dataDirectories(values.get('dataDir'), values.get('dataLogDir')),
     datadirAutocreate: values.get('datadir.autocreate'),
@@ -123,7 +123,7 @@ function edgeSettings(values: ConfigValues, identity: Identity): EdgeSettings {
     slowLogWriteMs: values.get('fsync.warningthresholdms'),
     health: port < 0 ? null : { host, port },
     admin: adminSettings(values, needed),
-    metrics: metricsPlace(values, needed),
+    metrics: metricsAddress(values, needed),
     metricNames: values.get('zabra.metricNames'),
     properties: values.shownProperties,
     configText: values.shownLines,
@@ -135,7 +135,7 @@ function edgeSettings(values: ConfigValues, identity: Identity): EdgeSettings {
 }
 
 /** Where this server listens for clients and for other members. */
-function neededPlaces(values: ConfigValues, identity: Identity): HttpPlace[] {
+function neededAddresses(values: ConfigValues, identity: Identity): HttpAddress[] {
   const { client, secureClient, ensemble, myid } = identity;
   const own = ensemble?.members.find(({ sid }) => sid === myid)?.addresses ?? [];
   const between = own.flatMap(({ host, quorumPort, electionPort }) => {

@@ -19,7 +19,7 @@ import { type ConfigEntry, parseEnsembleEntries } from '../zab/ensemble-text.ts'
 import { attempt } from './attempt.ts';
 import { ConfigError, EXIT_INVALID_CONFIG } from './config-error.ts';
 import { type ConfigLine, type ConfigValues, isDynamicKey } from './config-values.ts';
-import { refuseLostMembers } from './lone-server.ts';
+import { refuseLostMembers } from './accidental-standalone.ts';
 import { readProperties, readPropertiesText } from './properties-file.ts';
 
 type PortKey = 'clientPort' | 'secureClientPort';

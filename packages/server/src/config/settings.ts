@@ -6,7 +6,7 @@
 
 import type { PeerConfig } from '../peer/api/peer-config.ts';
 import type { LogEvent } from '../peer/api/ready.ts';
-import type { AdminSettings, HttpPlace } from './admin-settings.ts';
+import type { AdminSettings, HttpAddress } from './admin-settings.ts';
 import type { KerberosLogins } from './authentication-settings.ts';
 import type { DataDirectories } from './data-directories.ts';
 import type { LogPlan } from './log-plan.ts';
@@ -38,11 +38,11 @@ export interface EdgeSettings {
   /** A synced log write that takes longer causes a warning. */
   readonly slowLogWriteMs: number;
   /** Null when there is no health port. */
-  readonly health: HttpPlace | null;
+  readonly health: HttpAddress | null;
   /** Null when there is no AdminServer. */
   readonly admin: AdminSettings | null;
   /** The Prometheus port, in addition to the health port; null if there is none. */
-  readonly metrics: HttpPlace | null;
+  readonly metrics: HttpAddress | null;
   /** The ZooKeeper version whose metric names are used. */
   readonly metricNames: '3.9' | '3.10';
   /** System properties, those of `zoo.cfg` included. */

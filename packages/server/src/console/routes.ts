@@ -169,15 +169,15 @@ function historyRoutes(history: History | null) {
   };
   return {
     history: ({ access, fields, job }) => {
-      const wish = { cursor: fields.text('until'), isOne: fields.flag('isOne') };
-      return required().changes(access, fields.path, { ...wish, filter: filterOf(fields) }, job);
+      const request = { cursor: fields.text('until'), isOne: fields.flag('isOne') };
+      return required().changes(access, fields.path, { ...request, filter: filterOf(fields) }, job);
     },
     undo: ({ access, fields, job }) =>
       required().undo(access, fields.path, fields.text('cursor'), job),
     restore: ({ access, fields, job }) => {
       const what = { beforeZxid: fields.text('beforeZxid'), deleter: fields.text('deleter') };
-      const wish = { path: fields.path, isDryRun: fields.flag('isDryRun'), ...what };
-      return required().restore(access, wish, job);
+      const request = { path: fields.path, isDryRun: fields.flag('isDryRun'), ...what };
+      return required().restore(access, request, job);
     },
   } satisfies Partial<VisitorRoutes>;
 }

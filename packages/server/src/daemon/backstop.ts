@@ -18,8 +18,8 @@ export interface ProcessSample {
 
 /** The resident size above which memory is short. A large server needs less than a tenth. */
 export function lineOf(limitBytes: number): number {
-  const quarterKeptBytes = (limitBytes - capacityOf(limitBytes)) / 4;
-  return Math.max(limitBytes * Tuning.CEILING_PART, limitBytes - quarterKeptBytes);
+  const quarterOverheadBytes = (limitBytes - capacityOf(limitBytes)) / 4;
+  return Math.max(limitBytes * Tuning.CEILING_PART, limitBytes - quarterOverheadBytes);
 }
 
 /** The kernel's queues are charged this far below the line, which leaves room for another turn. */

@@ -51,7 +51,7 @@ const FAILURES: Readonly<Record<number, string>> = {
 export interface RunningServer {
   readonly settings: ServerSettings;
   readonly status: ServerProcess['status'];
-  readonly say: (level: LogLevel, message: string) => void;
+  readonly print: (level: LogLevel, message: string) => void;
 }
 
 /** Is called when the server has started. A graceful shutdown first waits for `beforeStop`. */
@@ -79,13 +79,13 @@ export async function runServer(args: readonly string[], companion?: Companion):
     log(settings.notes);
     describe(settings, log);
     const unused = checkOtherData(settings.edge.directories, process.env[PLACES_VARIABLE]);
-    for (const warning of unused) say(log, 'warn', warning);
+    for (const warning of unused) print(log, 'warn', warning);
     openDataDirectories(settings.edge.directories, settings.edge.datadirAutocreate);
     const misplaced = misplacedHistory(settings.edge.directories);
-    if (misplaced !== null) say(log, 'warn', `Starting with no data, although ${misplaced}`);
+    if (misplaced !== null) print(log, 'warn', `Starting with no data, although ${misplaced}`);
     // Held until the process exits, or until another process takes over the directories.
     const lock = await lockData(settings.edge.directories, {
-      log: (message) => say(log, 'warn', message),
+      log: (message) => print(log, 'warn', message),
       onLost: (reason) => fail(log, EXIT_DATA_DIRECTORY, reason),
     });
     const unfinished = whyMergeUnfinished(settings.edge.directories.snap);
@@ -116,7 +116,7 @@ async function serve(
   });
   const shutDown = (): void => {
     setTimeout(() => {
-      say(log, 'warn', `Shutdown did not finish in ${STOP_MS_MAX} ms: exiting immediately`);
+      print(log, 'warn', `Shutdown did not finish in ${STOP_MS_MAX} ms: exiting immediately`);
       leave(stopCode);
     }, STOP_MS_MAX).unref();
     server.stop();
@@ -125,7 +125,7 @@ async function serve(
     if (server.isStopping) leave(code);
     server.isStopping = true;
     stopCode = code;
-    say(log, 'info', `${why}: stopping gracefully`);
+    print(log, 'info', `${why}: stopping gracefully`);
     if (attending === null) shutDown();
     else void attending.beforeStop().finally(shutDown);
   };
@@ -134,16 +134,17 @@ async function serve(
   for (const signal of ENDING_SIGNALS) {
     process.on(signal, () => {
       // Log rotation tools send SIGHUP after moving the files.
-      if (signal === 'SIGHUP' && serverLog.reopen()) say(log, 'info', 'SIGHUP: log files reopened');
+      if (signal === 'SIGHUP' && serverLog.reopen())
+        print(log, 'info', 'SIGHUP: log files reopened');
       else if (signal === 'SIGHUP' && ignoresHangup) {
-        say(log, 'info', 'SIGHUP: ignored under nohup');
+        print(log, 'info', 'SIGHUP: ignored under nohup');
       } else stop(SIGNAL_EXIT_BASE + os.constants.signals[signal], signal);
     });
   }
   // On SIGQUIT a JVM dumps its threads and keeps running, so operators send it to healthy servers.
   process.on('SIGQUIT', () => {
     try {
-      say(log, 'info', `SIGQUIT: ${server.statusLine()}`);
+      print(log, 'info', `SIGQUIT: ${server.statusLine()}`);
     } catch (error) {
       // The server has logged why there is no status.
       if (error instanceof AssertionError) throw error;
@@ -151,13 +152,17 @@ async function serve(
   });
   // Tools that rotate logs send these. Node would open its debugger, or exit without flushing.
   for (const signal of ['SIGUSR1', 'SIGUSR2']) {
-    process.on(signal, () => say(log, 'info', `Ignoring ${signal}; SIGHUP reopens log files`));
+    process.on(signal, () => print(log, 'info', `Ignoring ${signal}; SIGHUP reopens log files`));
   }
   process.on('disconnect', () => stop(0, 'The parent process has exited'));
   await server.start();
   if (companion === undefined) return;
   const status = () => server.status();
-  attending = companion({ settings, status, say: (level, text) => say(log, level, text, 'Pod') });
+  attending = companion({
+    settings,
+    status,
+    print: (level, text) => print(log, level, text, 'Pod'),
+  });
 }
 
 /**
@@ -210,31 +215,31 @@ function leave(code: number): never {
 function describe({ peer, edge }: ServerSettings, log: LogSink): void {
   if (peer.ensemble === null) {
     const why = 'Either no config or no quorum defined in config, running in standalone mode';
-    say(log, 'warn', why, 'QuorumPeerMain');
+    print(log, 'warn', why, 'QuorumPeerMain');
   } else {
-    say(log, 'info', `Starting quorum peer, myid=${peer.sid}`, 'QuorumPeerMain');
+    print(log, 'info', `Starting quorum peer, myid=${peer.sid}`, 'QuorumPeerMain');
   }
   const environment = [['zookeeper.version', peer.versionText] as const, ...peer.environment()];
   for (const [name, value] of environment) {
-    say(log, 'info', `Server environment:${name}=${value}`, 'Environment');
+    print(log, 'info', `Server environment:${name}=${value}`, 'Environment');
   }
-  say(log, 'info', `tickTime set to ${peer.tickTimeMs} ms`);
-  say(log, 'info', `minSessionTimeout set to ${peer.minSessionTimeoutMs} ms`);
-  say(log, 'info', `maxSessionTimeout set to ${peer.maxSessionTimeoutMs} ms`);
+  print(log, 'info', `tickTime set to ${peer.tickTimeMs} ms`);
+  print(log, 'info', `minSessionTimeout set to ${peer.minSessionTimeoutMs} ms`);
+  print(log, 'info', `maxSessionTimeout set to ${peer.maxSessionTimeoutMs} ms`);
   if (peer.ensemble !== null) {
-    say(log, 'info', `initLimit set to ${peer.initLimitTicks}`, 'QuorumPeer');
-    say(log, 'info', `syncLimit set to ${peer.syncLimitTicks}`, 'QuorumPeer');
+    print(log, 'info', `initLimit set to ${peer.initLimitTicks}`, 'QuorumPeer');
+    print(log, 'info', `syncLimit set to ${peer.syncLimitTicks}`, 'QuorumPeer');
   }
   const { snap, log: logs } = edge.directories;
-  say(log, 'info', `dataLogdir ${logs} snapdir ${snap}`);
+  print(log, 'info', `dataLogdir ${logs} snapdir ${snap}`);
 }
 
-function say(log: LogSink, level: LogLevel, message: string, source = 'ZooKeeperServer'): void {
+function print(log: LogSink, level: LogLevel, message: string, source = 'ZooKeeperServer'): void {
   log([{ level, thread: 'main', source, message }]);
 }
 
 function fail(log: LogSink, code: number, message: string): never {
-  say(log, 'error', `${FAILURES[code]}: ${message}`);
+  print(log, 'error', `${FAILURES[code]}: ${message}`);
   die(code, message);
 }
 

@@ -12,7 +12,7 @@ import { formatHostPort } from '@zabra/protocol';
 import { AdminServer } from '../admin/admin-server.ts';
 import { adminPreface, adminWorld } from '../admin/admin-world.ts';
 import { HealthServer } from '../admin/health-server.ts';
-import { closedPortWarning, type HttpPlace } from '../config/admin-settings.ts';
+import { closedPortWarning, type HttpAddress } from '../config/admin-settings.ts';
 import {
   ConfigError,
   EXIT_HEALTH_PORT,
@@ -54,7 +54,7 @@ type Tail<T extends readonly unknown[]> = T extends readonly [unknown, ...infer 
 
 interface Extra {
   readonly name: 'AdminServer' | 'metrics';
-  readonly place: HttpPlace;
+  readonly place: HttpAddress;
   /** Creates the HTTP server. Throws if the files that it needs are unusable. */
   readonly make: () => AdminServer | HealthServer;
 }
@@ -101,7 +101,7 @@ export class ServerProcess {
     if (isRoomy) tradeMemoryForSpeed();
     const reserve = isRoomy ? new PageReserve(SLAB_BYTES_MAX) : null;
     this.#peer = new Peer(
-      { config, disk: this.#disk.reader, hashes: nodeHashes, seed, newSlab: reserve?.take },
+      { config, reader: this.#disk.reader, hashes: nodeHashes, seed, newSlab: reserve?.take },
       systemClock.nowMs(),
       systemClock.wallMs(),
     );
@@ -215,7 +215,7 @@ export class ServerProcess {
     });
   }
 
-  #makeHealthServer(place: HttpPlace, gate: SocketGate): HealthServer {
+  #makeHealthServer(place: HttpAddress, gate: SocketGate): HealthServer {
     const { memoryBytes, metricNames: names, configText } = this.#settings.edge;
     const onError = (message: string): void => this.#say('warn', 'HealthServer', message);
     const isStopping = (): boolean => this.isStopping;

@@ -18,7 +18,7 @@ export function zooCfgText(settings: Settings, lines: readonly string[] = []): s
 }
 
 /** A member's address. An omitted role or client port is left out of its line. */
-interface MemberPlace {
+interface MemberEndpoint {
   readonly host: string;
   readonly quorumPort?: number | string;
   readonly electionPort?: number | string;
@@ -27,7 +27,7 @@ interface MemberPlace {
 }
 
 /** `server.1=host:2888:3888:participant;2181` */
-export function serverLine(id: number | string, place: MemberPlace): string {
+export function serverLine(id: number | string, place: MemberEndpoint): string {
   const { host, quorumPort = 2888, electionPort = 3888, role, clientPort } = place;
   const suffix = role === undefined ? '' : `:${role}`;
   const clients = clientPort === undefined ? '' : `;${clientPort}`;

@@ -201,7 +201,7 @@ export class LogFileCheck implements FileCheck {
  * Checks that an intact Zabra log file covers all zxids up to the next file; returns the fault or
  * null. Detects truncation at an entry boundary, another file's content, and a missing file.
  */
-export function whyOutOfPlace(
+export function whyOutOfSequence(
   reader: DiskReader,
   { firstZxid, lastZxid }: LogFileCheck,
   file: NamedFile,

@@ -427,12 +427,12 @@ export class Recovery {
         findings: this.#findings,
         damage: null,
       };
-      this.#tell(replay);
+      this.#logOutcome(replay);
     });
     repairs.start();
   }
 
-  #tell({ lastZxid, appliedCount }: Replay): void {
+  #logOutcome({ lastZxid, appliedCount }: Replay): void {
     const base = this.#base === null ? 'an empty state' : `"${this.#base.name}"`;
     const end = `zxid 0x${zxidToHex(lastZxid)}`;
     this.#log('info', `Recovered to ${end} from ${base} and ${appliedCount} logged transactions`);

@@ -246,9 +246,9 @@ export class Replay {
     if (!scan.isDone) return scan.step();
     this.#scan = null;
     const { damage, position } = this.#segment;
-    const isHollow = this.#entryCount === 0;
-    if (scan.isClean && damage?.kind !== 'bad' && (this.#isNewest || !isHollow)) {
-      if (isHollow) this.#cutAt(0, damage?.reason ?? null);
+    const hasNoEntries = this.#entryCount === 0;
+    if (scan.isClean && damage?.kind !== 'bad' && (this.#isNewest || !hasNoEntries)) {
+      if (hasNoEntries) this.#cutAt(0, damage?.reason ?? null);
     } else if (!this.#isNewest) {
       this.#refuse(damage?.reason ?? 'bytes follow the end of an older log file');
     } else {
@@ -287,17 +287,17 @@ export class Replay {
   }
 
   #cutAt(position: number, reason: string | null): void {
-    const isHollow = this.#entryCount === 0;
+    const hasNoEntries = this.#entryCount === 0;
     const { zxid } = this.#file;
     const { baseZxid, syncedZxid } = this.#bounds;
-    if (isHollow && syncedZxid === null && zxid <= baseZxid) {
+    if (hasNoEntries && syncedZxid === null && zxid <= baseZxid) {
       // When Apache takes a snapshot, its content has already been synced.
       const what = reason ?? 'it has no entry';
       const proof = `the snapshot of 0x${zxidToHex(baseZxid)} shows that it had entries`;
       this.#refuse(`${what}, and ${proof}`);
       return;
     }
-    const bytes = isHollow ? 0 : position;
+    const bytes = hasNoEntries ? 0 : position;
     this.cut = { name: this.#file.name, bytes, reason };
   }
 

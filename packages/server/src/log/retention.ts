@@ -44,17 +44,21 @@ export function planPurge(
   return planPurgeBefore(survey, Math.min(oldestCounted.zxid, wholeZxid), heldZxid);
 }
 
-/** Selects the files that recovery from the snapshot at `keptZxid` does not need. */
-export function planPurgeBefore(survey: Survey, keptZxid: number, heldZxid = ZXID_MAX): PurgePlan {
-  const firstNeeded = survey.segments.findLast(({ zxid }) => zxid <= keptZxid);
+/** Selects the files that recovery from the snapshot at `snapshotZxid` does not need. */
+export function planPurgeBefore(
+  survey: Survey,
+  snapshotZxid: number,
+  heldZxid = ZXID_MAX,
+): PurgePlan {
+  const firstNeeded = survey.segments.findLast(({ zxid }) => zxid <= snapshotZxid);
   return {
     snapshotNames: survey.snapNames.filter(
-      (name) => isSnapshotName(name) && zxidOfSnapshotName(name) < keptZxid,
+      (name) => isSnapshotName(name) && zxidOfSnapshotName(name) < snapshotZxid,
     ),
     segmentNames: survey.logNames.filter(
       (name) =>
         isSegmentName(name) &&
-        zxidOfSegmentName(name) < Math.min(keptZxid, heldZxid) &&
+        zxidOfSegmentName(name) < Math.min(snapshotZxid, heldZxid) &&
         name !== firstNeeded?.name,
     ),
   };

@@ -13,7 +13,7 @@ import { zxidOfSegmentName } from './file-names.ts';
 import type { ScrubFinding } from './scrub-pass.ts';
 import { surveyDirectories } from './survey.ts';
 
-export interface FilePlace {
+export interface FileLocation {
   readonly directory: DiskDirectory;
   readonly name: string;
 }
@@ -27,15 +27,15 @@ export function filesToSetAside(
   findings: readonly ScrubFinding[],
   rolledZxid: number,
   writtenZxid: number,
-): FilePlace[] {
+): FileLocation[] {
   const { segments, snapshots } = surveyDirectories(reader);
   const damagedZxid = findings
     .filter(({ directory }) => directory === 'log')
     .map(({ name }) => (name === null ? rolledZxid : zxidOfSegmentName(name)))
     .reduce((a, b) => Math.max(a, b), ZXID_NONE);
   const logs = segments.filter(({ zxid }) => zxid <= damagedZxid);
-  const firstKeptZxid = Math.min(segments[logs.length]?.zxid ?? Infinity, rolledZxid + 1);
-  const isCutOff = (zxid: number) => damagedZxid !== ZXID_NONE && zxid < firstKeptZxid - 1;
+  const firstRetainedZxid = Math.min(segments[logs.length]?.zxid ?? Infinity, rolledZxid + 1);
+  const isCutOff = (zxid: number) => damagedZxid !== ZXID_NONE && zxid < firstRetainedZxid - 1;
   const unusable = snapshots.filter(
     ({ name, zxid }) =>
       // The new snapshot may have replaced the damaged one.

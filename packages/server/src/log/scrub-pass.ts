@@ -8,7 +8,12 @@
 import { ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';
 import { whyDiscontinuous } from './continuity.ts';
 import type { DiskDirectory } from './disk.ts';
-import { type FileCheck, LogFileCheck, SnapshotFileCheck, whyOutOfPlace } from './file-checks.ts';
+import {
+  type FileCheck,
+  LogFileCheck,
+  SnapshotFileCheck,
+  whyOutOfSequence,
+} from './file-checks.ts';
 import { snapshotName } from './file-names.ts';
 import { isMediaError } from './media-errors.ts';
 import { passesQuickTest } from './snapshot-source.ts';
@@ -102,7 +107,7 @@ export class ScrubPass {
     if (check.fault === null && check.work()) return 'more';
     if (this.#isFileEnd || check.isDone || check.fault !== null) {
       if (!check.isDone) check.end();
-      this.#close(target, check, check.fault ?? this.#whyOutOfPlace(target, check));
+      this.#close(target, check, check.fault ?? this.#whyOutOfSequence(target, check));
       return 'more';
     }
     if (mayRead) this.#read(target, check);
@@ -192,12 +197,12 @@ export class ScrubPass {
   }
 
   /** Checks an old log for gaps. Files that recovery needs are checked against the snapshot. */
-  #whyOutOfPlace(target: Target, check: FileCheck): string | null {
+  #whyOutOfSequence(target: Target, check: FileCheck): string | null {
     const { port, watermark } = this.#parts;
     const next = this.#segments.find(({ zxid }) => zxid > target.zxid);
     const isChecked = !target.isNeeded && target.zxid >= watermark.historySinceZxid;
     if (!isChecked || next === undefined || !(check instanceof LogFileCheck)) return null;
-    return whyOutOfPlace(port.reader, check, target, next);
+    return whyOutOfSequence(port.reader, check, target, next);
   }
 
   /** Apache leaves an incomplete file if it is stopped during a snapshot. */

@@ -14,7 +14,7 @@
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
 import type { SettledEpochs } from './epoch-files.ts';
 import { snapshotName } from './file-names.ts';
-import { type FilePlace, filesToSetAside } from './scrub-aside.ts';
+import { type FileLocation, filesToSetAside } from './scrub-aside.ts';
 import { type ScrubFinding, ScrubPass } from './scrub-pass.ts';
 import { damagedSideFiles } from './scrub-side-files.ts';
 import { asideName, nextRepairNumber, trimAside } from './set-aside.ts';
@@ -57,7 +57,7 @@ export class Scrub {
   /** The zxid of the repair's snapshot, once it is written. */
   #writtenZxid: number = ZXID_NONE;
   /** The files left to rename. This is done one at a time, so that log writes can interleave. */
-  #aside: { readonly repair: number; readonly files: FilePlace[] } | null = null;
+  #aside: { readonly repair: number; readonly files: FileLocation[] } | null = null;
   #isSettingAside = false;
 
   constructor(parts: StorageParts) {

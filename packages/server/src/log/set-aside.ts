@@ -8,8 +8,8 @@
 import type { DiskDirectory, DiskReader } from './disk.ts';
 import type { DiskPort } from './disk-port.ts';
 
-const REPAIRS_KEPT_MAX = 5;
-const BYTES_KEPT_MAX = 2 ** 30;
+const RETAINED_REPAIRS_MAX = 5;
+const RETAINED_BYTES_MAX = 2 ** 30;
 const NAME = /^zabra\.damaged\.(\d{1,9})\../;
 
 interface AsideFile {
@@ -50,7 +50,7 @@ export function trimAside(port: DiskPort, onDone: () => void): void {
     files.reduce((sum, { repair, bytes }) => sum + (repair >= oldest ? bytes : 0), 0);
   const kept = repairs.filter(
     (repair, index) =>
-      index === 0 || (index < REPAIRS_KEPT_MAX && bytesSince(repair) <= BYTES_KEPT_MAX),
+      index === 0 || (index < RETAINED_REPAIRS_MAX && bytesSince(repair) <= RETAINED_BYTES_MAX),
   );
   const namesIn = (directory: DiskDirectory): string[] =>
     files

@@ -21,7 +21,7 @@ import { SnapshotWriter } from './snapshot-writer.ts';
 import type { StorageParts } from './storage-parts.ts';
 import type { BodyStream, TreeDigest } from './storage-types.ts';
 
-export interface WantedSnapshot {
+export interface PlannedSnapshot {
   readonly kind: 'regular' | 'install';
   readonly stream: BodyStream;
   readonly zxid: number;
@@ -49,7 +49,7 @@ export class SnapshotJob {
   readonly #name: string;
   #phase: Phase = 'writing';
 
-  constructor(parts: StorageParts, { kind, stream, zxid, digest, replaced }: WantedSnapshot) {
+  constructor(parts: StorageParts, { kind, stream, zxid, digest, replaced }: PlannedSnapshot) {
     const withZxid = parts.options.serializeLastProcessedZxid;
     const name = kind === 'install' ? RECEIVED_SNAPSHOT : SNAPSHOT_TEMPORARY;
     this.kind = kind;

@@ -172,7 +172,7 @@ export class StorageWork {
     this.#history.closeAll();
     this.scrub.restart();
     const { txnLog, trigger } = this.#parts;
-    const before = txnLog.standAside(zxid);
+    const before = txnLog.beginInstall(zxid);
     // The installation is itself a snapshot, so the replaced history needs none.
     this.#isSnapshotDue = false;
     trigger.reset();
@@ -288,7 +288,7 @@ export class StorageWork {
     if (installation !== null) {
       this.#installation = null;
       this.#purger.forget();
-      txnLog.takePlace(job.zxid);
+      txnLog.endInstall(job.zxid);
     }
     txnLog.fileStarts.onSnapshot(job.zxid);
     if (this.lacksSnapshot) {

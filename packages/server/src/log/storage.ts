@@ -77,7 +77,7 @@ export class Storage {
   #epochStoresPending = 0;
   readonly #untilEpochs: (() => void)[] = [];
   /** Tokens that are complete but not yet reported. */
-  #keptTokens: number[] = [];
+  #completedTokens: number[] = [];
   /** Whether the in-memory state differs from the one that the files would produce. */
   #isReplacing = false;
   #isContinuedByOther = false;
@@ -223,7 +223,7 @@ export class Storage {
    * time, the watermark is never postponed.
    */
   flush(nowMs = Number.POSITIVE_INFINITY): void {
-    this.#tellKept();
+    this.#reportCompleted();
     if (this.failure !== null || this.#sink !== null) return;
     this.txnLog.flush(nowMs);
     this.#watermark.flush(this.txnLog.isBusy, nowMs);
@@ -233,7 +233,7 @@ export class Storage {
   storeAcceptedEpoch(epoch: number): number {
     assert(epoch >= this.acceptedEpoch, `Cannot lower acceptedEpoch to ${epoch}`);
     this.#epochs = { accepted: epoch, current: this.currentEpoch };
-    return this.#promise((onStored) => {
+    return this.#issueToken((onStored) => {
       const onDone = this.#epochStore(onStored);
       this.#watermark.raiseEpoch(epoch, () => {
         this.#port.replace('snap', ACCEPTED_EPOCH_FILE, encodeEpoch(epoch), onDone);
@@ -265,7 +265,7 @@ export class Storage {
     assert(epoch <= accepted, `Cannot store currentEpoch ${epoch} above acceptedEpoch ${accepted}`);
     assert(epoch >= this.currentEpoch, `Cannot lower currentEpoch to ${epoch}`);
     this.#epochs = { accepted, current: epoch };
-    return this.#promise((onStored) => {
+    return this.#issueToken((onStored) => {
       const onDone = this.#epochStore(onStored);
       const store = () => {
         this.#port.replace('snap', CURRENT_EPOCH_FILE, encodeEpoch(epoch), onDone);
@@ -277,17 +277,17 @@ export class Storage {
 
   /** Returns a token that completes once everything appended or recovered is on stable storage. */
   syncBeforeLeading(): number {
-    return this.#promise((onStored) => this.#afterSnapshot(() => this.#whenSynced(onStored)));
+    return this.#issueToken((onStored) => this.#afterSnapshot(() => this.#whenSynced(onStored)));
   }
 
   /** Like `syncBeforeLeading`, for the end of a role. Also aborts a snapshot in progress. */
   settle(): number {
-    return this.#promise((onStored) => this.#settle(() => this.#watermark.settle(onStored)));
+    return this.#issueToken((onStored) => this.#settle(() => this.#watermark.settle(onStored)));
   }
 
   /** Like `settle`, before the process exits. Records in the watermark that the log ends here. */
   close(): number {
-    return this.#promise((onStored) => {
+    return this.#issueToken((onStored) => {
       this.#settle(() => {
         this.txnLog.roll();
         const isClosed = this.damage === null && !this.txnLog.isBusy;
@@ -298,7 +298,7 @@ export class Storage {
 
   /** As `settle`. From then on, recovery treats the history as damaged. */
   condemn(reason: string): number {
-    return this.#promise((onStored) => {
+    return this.#issueToken((onStored) => {
       this.#settle(() => markDiverged(this.#port, reason, () => this.#watermark.settle(onStored)));
     });
   }
@@ -368,7 +368,7 @@ export class Storage {
     const repairNumber = old === 'set-aside' ? nextRepairNumber(this.#port.reader) : 0;
     const replaced = { keptZxid, repairNumber, historyId };
     this.#isReplacing = true;
-    return this.#promise((onStored) => {
+    return this.#issueToken((onStored) => {
       const onInstalled = () => this.#onInstalled(repairNumber, onStored);
       this.#whenSynced(() => this.#work.install(stream, zxid, digest, replaced, onInstalled));
     });
@@ -408,8 +408,8 @@ export class Storage {
     if (this.#port.failure !== null) {
       this.#fail({ code: EXIT_WRITE, message: this.#port.failure });
     } else if (whose === 'mine') {
-      this.#tellSynced();
-      this.#tellKept();
+      this.#notifySynced();
+      this.#reportCompleted();
     }
     return whose;
   }
@@ -424,8 +424,8 @@ export class Storage {
   #stepRest(bytesMax: number): boolean {
     if (this.#sink !== null) this.txnLog.flush();
     const isMoreWanted = this.#work.step(bytesMax);
-    this.#tellSynced();
-    this.#tellKept();
+    this.#notifySynced();
+    this.#reportCompleted();
     return isMoreWanted;
   }
 
@@ -477,7 +477,7 @@ export class Storage {
   #onSnapshot(): void {
     this.#parts.trigger.onSnapshot();
     for (const next of this.#untilSnapshot.splice(0)) next();
-    this.#tellSynced();
+    this.#notifySynced();
   }
 
   /** Counts an epoch write as pending until it completes. */
@@ -503,26 +503,26 @@ export class Storage {
   }
 
   /** The token is reported no sooner than the next call of `onDisk`, `stepWork` or `flush`. */
-  #promise(begin: (onStored: () => void) => void): number {
+  #issueToken(begin: (onStored: () => void) => void): number {
     const token = this.#port.newToken();
-    begin(() => this.#keptTokens.push(token));
+    begin(() => this.#completedTokens.push(token));
     return token;
   }
 
-  #tellKept(): void {
-    for (let token = this.#keptTokens.shift(); token !== undefined; ) {
+  #reportCompleted(): void {
+    for (let token = this.#completedTokens.shift(); token !== undefined; ) {
       if (this.failure !== null) return;
       this.#parts.options.listener.onStored(token);
-      token = this.#keptTokens.shift();
+      token = this.#completedTokens.shift();
     }
   }
 
   #whenSynced(onSynced: () => void): void {
     this.#syncWaiters.push({ zxid: this.lastLoggedZxid, onSynced });
-    this.#tellSynced();
+    this.#notifySynced();
   }
 
-  #tellSynced(): void {
+  #notifySynced(): void {
     for (let next = this.#syncWaiters[0]; next !== undefined; next = this.#syncWaiters[0]) {
       if (next.zxid > this.syncedZxid) return;
       this.#syncWaiters.shift();

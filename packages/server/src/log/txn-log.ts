@@ -138,7 +138,7 @@ export class TxnLog {
    * The history up to `zxid` is about to be installed from elsewhere. Later appends wait for it,
    * and nothing counts as synced. Returns the log's previous position.
    */
-  standAside(zxid: number): LogPosition {
+  beginInstall(zxid: number): LogPosition {
     const { lastLoggedZxid, syncedZxid } = this;
     const before = { lastLoggedZxid, syncedZxid, newestSegmentZxid: this.#newestSegmentZxid };
     this.reset(zxid, ZXID_NONE);
@@ -148,7 +148,7 @@ export class TxnLog {
   }
 
   /** Called when the installed history is on stable storage. */
-  takePlace(zxid: number): void {
+  endInstall(zxid: number): void {
     this.syncedZxid = zxid;
     this.#isHeld = false;
   }

@@ -92,13 +92,13 @@ export class OfflineStore {
   /** That snapshot may hold changes up to this zxid; ZXID_MAX if unknown. */
   exactZxid = ZXID_NONE;
   readonly #disk: OfflineDisk;
-  readonly #kept = new Set<number>();
+  readonly #completed = new Set<number>();
 
   constructor(disk: OfflineDisk, options: StoreOptions) {
     this.#disk = disk;
     this.state = new ReplicatedState(options.state, nodeHashes);
     const listener = {
-      onStored: (token: number) => void this.#kept.add(token),
+      onStored: (token: number) => void this.#completed.add(token),
       onTruncated: () => {},
     };
     this.storage = new Storage(
@@ -129,11 +129,11 @@ export class OfflineStore {
 
   /** Waits until a storage operation is durable, and throws if it fails. */
   async fulfil(token: number): Promise<void> {
-    while (!this.#kept.has(token)) {
+    while (!this.#completed.has(token)) {
       const isMoreWanted = this.storage.stepWork(SLICE_BYTES);
       this.storage.flush();
       if (this.storage.failure !== null) throw new Error(this.storage.failure.message);
-      if (!this.#kept.has(token) && !isMoreWanted) await this.#complete();
+      if (!this.#completed.has(token) && !isMoreWanted) await this.#complete();
     }
   }
 

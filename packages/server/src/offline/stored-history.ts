@@ -29,22 +29,22 @@ export interface StoredState {
   readonly damage: readonly string[];
 }
 
-export function isConfiguration(place: string): boolean {
-  return /\.(?:cfg|conf|properties)$/.test(place);
+export function isConfiguration(location: string): boolean {
+  return /\.(?:cfg|conf|properties)$/.test(location);
 }
 
 /** Whether the location is a server's whole history rather than a single file. */
-export function isHistory(place: string): boolean {
-  return isConfiguration(place) || fs.statSync(place).isDirectory();
+export function isHistory(location: string): boolean {
+  return isConfiguration(location) || fs.statSync(location).isDirectory();
 }
 
 /**
  * Finds a server's directories from its zoo.cfg, its data directory, the directory that contains
  * the files, or a copy with `data` and `log` made by `zabra k8s backup`.
  */
-export function historyAt(place: string): DataDirectories {
-  if (isConfiguration(place)) {
-    const { values } = readConfiguration([place], process.env);
+export function historyAt(location: string): DataDirectories {
+  if (isConfiguration(location)) {
+    const { values } = readConfiguration([location], process.env);
     return dataDirectories(values.get('dataDir'), values.get('dataLogDir'));
   }
   const holds = (directory: string): boolean => {
@@ -52,11 +52,11 @@ export function historyAt(place: string): DataDirectories {
     return names.some((name) => isSegmentName(name) || isSnapshotName(name));
   };
   // A snapshot that was saved beside `version-2` is not the server's history.
-  const whole = dataDirectories(place, place);
+  const whole = dataDirectories(location, location);
   if (holds(whole.snap)) return whole;
-  const parts = dataDirectories(path.join(place, 'data'), path.join(place, 'log'));
+  const parts = dataDirectories(path.join(location, 'data'), path.join(location, 'log'));
   if (holds(parts.snap)) return parts;
-  return holds(place) ? { snap: path.resolve(place), log: path.resolve(place) } : whole;
+  return holds(location) ? { snap: path.resolve(location), log: path.resolve(location) } : whole;
 }
 
 const NO_CUT: Cut = { zxid: 0, timeMs: 0, segment: '', bytes: 0 };
@@ -69,30 +69,30 @@ export interface StoredHistory {
 
 /** Throws if data is damaged or missing. */
 export async function loadHistory(
-  place: string,
+  location: string,
   moment: Moment | null,
-  paths = historyAt(place),
+  paths = historyAt(location),
 ): Promise<StoredHistory> {
   if (!fs.existsSync(paths.snap)) {
-    throw new Error(`Cannot read "${place}": there is no snapshot and no log`);
+    throw new Error(`Cannot read "${location}": there is no snapshot and no log`);
   }
   if (moment === null)
-    return { store: await recovered(place, new DryRunDisk(paths, true)), cut: null };
+    return { store: await recovered(location, new DryRunDisk(paths, true)), cut: null };
   for (let snapshotZxidMax = ZXID_MAX; ; ) {
     let cut = NO_CUT;
     const disk = new DryRunDisk(paths, true, (reader) => {
       cut = findCut(reader, moment) ?? cutBeforeLog(reader, moment);
       return new CutReader(reader, cut, snapshotZxidMax);
     });
-    const store = await recovered(place, disk);
+    const store = await recovered(location, disk);
     const { lastProcessedZxid, database } = store.state;
     const isInLog = cut.segment !== '';
     if (lastProcessedZxid <= 0 || (!isInLog && lastChangeMs(database.tree) > cut.timeMs)) {
-      throw new Error(`Cannot read "${place}" at that time or zxid: all of its data is newer`);
+      throw new Error(`Cannot read "${location}" at that time or zxid: all of its data is newer`);
     }
     if (!isAhead(store)) {
       const isNamed = 'zxid' in moment && moment.zxid === lastProcessedZxid;
-      if (!isNamed) await assertNothingLost(place, paths, store);
+      if (!isNamed) await assertNothingLost(location, paths, store);
       return { store, cut: isInLog ? cut : null };
     }
     // An older snapshot contains nothing from after the requested point.
@@ -105,7 +105,7 @@ export async function loadHistory(
  * point in time also stops at damage or at a gap, which may hide transactions before that point.
  */
 async function assertNothingLost(
-  place: string,
+  location: string,
   paths: DataDirectories,
   store: OfflineStore,
 ): Promise<void> {
@@ -119,16 +119,16 @@ async function assertNothingLost(
     return new CutReader(reader, next ?? { ...NO_CUT, zxid: ZXID_MAX }, store.baseZxid);
   });
   if (isKnown) await disk.close();
-  else await recovered(place, disk);
+  else await recovered(location, disk);
 }
 
-async function recovered(place: string, disk: DryRunDisk): Promise<OfflineStore> {
+async function recovered(location: string, disk: DryRunDisk): Promise<OfflineStore> {
   const store = new OfflineStore(disk, anyOptions());
   const failure = await store.recover();
   await store.close();
   const mismatch = store.events.find(({ level }) => level === 'error');
   const reason = failure?.message ?? mismatch?.message ?? digestFault(store.state);
-  if (reason !== null) throw new Error(`Cannot use the history in "${place}": ${reason}`);
+  if (reason !== null) throw new Error(`Cannot use the history in "${location}": ${reason}`);
   return store;
 }
 

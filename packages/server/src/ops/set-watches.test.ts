@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { JuteWriter, OpCode, Perms, writeSetWatches, writeSetWatches2 } from '@zabra/protocol';
-import { ALICE, type Body, bedWithWatcher, worldAcl } from './state-fixture.test-kit.ts';
+import { ALICE, type Body, fixtureWithWatcher, worldAcl } from './state-fixture.test-kit.ts';
 
 interface Lists {
   readonly data?: string[];
@@ -36,7 +36,7 @@ function setWatchesBody(
 
 test('trap 50: setWatches compares mzxid for data and pzxid for children', () => {
   for (const opcode of [OpCode.setWatches, OpCode.setWatches2]) {
-    const { fixture, watcher } = bedWithWatcher();
+    const { fixture, watcher } = fixtureWithWatcher();
     for (const path of ['/old', '/set', '/bred', '/again', '/last']) fixture.create(path);
     const seen = fixture.zxid;
     fixture.setData('/set', 'x');
@@ -75,7 +75,7 @@ test('trap 50: setWatches compares mzxid for data and pzxid for children', () =>
 });
 
 test('trap 49: restored persistent watches replay no missed events, but fire on new ones', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   fixture.create('/a');
   const seen = fixture.zxid;
   fixture.setData('/a', 'x');
@@ -90,7 +90,7 @@ test('trap 49: restored persistent watches replay no missed events, but fire on 
 });
 
 test('setWatches sends no event and sets no watch for a znode without READ', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   fixture.create('/locked', { acl: worldAcl(Perms.ALL & ~Perms.READ) });
   fixture.create('/open', { acl: worldAcl(Perms.READ) });
   fixture.create('/locked/child');
@@ -114,7 +114,7 @@ test('setWatches processes the lists before a null list, and then stops', () => 
     [OpCode.setWatches2, 5],
   ] as const) {
     for (let nullAt = 0; nullAt < listCount; nullAt++) {
-      const { fixture, watcher } = bedWithWatcher();
+      const { fixture, watcher } = fixtureWithWatcher();
       fixture.create('/a');
       const body: Body = (w) => {
         w.zxid(0);
@@ -132,7 +132,7 @@ test('setWatches processes the lists before a null list, and then stops', () => 
 });
 
 test('a truncated setWatches has no effect', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   const whole = new JuteWriter();
   setWatchesBody(0, { data: ['/a'], recursive: ['/b'] })(whole);
   const cut: Body = (w) => w.raw(whole.buffer, 0, 17);
@@ -142,7 +142,7 @@ test('a truncated setWatches has no effect', () => {
 });
 
 test('a create below an exhausted sequence counter is not missed', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   fixture.create('/s');
   const seen = fixture.zxid;
   fixture.state.database.tree.raiseParent('/s', 0x7fffffff, seen);

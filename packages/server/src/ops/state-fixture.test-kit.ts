@@ -320,7 +320,7 @@ export class TestWatcher implements Watcher {
 }
 
 /** Returns a fixture with a registered watcher. */
-export function bedWithWatcher(): { fixture: StateFixture; watcher: TestWatcher } {
+export function fixtureWithWatcher(): { fixture: StateFixture; watcher: TestWatcher } {
   const fixture = new StateFixture();
   const watcher = new TestWatcher(7);
   fixture.state.addWatcher(watcher);

@@ -101,7 +101,7 @@ export class OperationTable implements WriteLookup {
     return admission === 'client' || (admission === 'keeper' && this.#speaksKeeper);
   }
 
-  isSpoken(opcode: number): boolean {
+  isSupported(opcode: number): boolean {
     return this.#speaksKeeper || !isKeeperOp(opcode);
   }
 

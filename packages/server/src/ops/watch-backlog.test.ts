@@ -25,11 +25,11 @@ class Pair {
   #zxid = 0;
 
   constructor(costMax?: number) {
-    const tell = (
+    const notify = (
       watcherId: number,
       { type, path, zxid }: { type: number; path: string; zxid: number },
     ) => this.found.get(watcherId)?.push(`${type} ${path} ${zxid}`);
-    this.backlog = new WatchBacklog(this.late, tell, costMax);
+    this.backlog = new WatchBacklog(this.late, notify, costMax);
   }
 
   join(watcherId: number): void {

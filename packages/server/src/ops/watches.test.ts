@@ -16,7 +16,7 @@ import {
 import {
   ALICE,
   BOB,
-  bedWithWatcher,
+  fixtureWithWatcher,
   multiBody,
   NO_BODY,
   pathVersionBody,
@@ -38,7 +38,7 @@ function watchBy(fixture: StateFixture, watcher: TestWatcher, opcode: number, pa
 }
 
 test('one-shot watches fire once, for their event type, with the zxid of the transaction', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   watchBy(fixture, watcher, OpCode.exists, '/n');
   fixture.create('/n');
   assert.deepEqual(watcher.take(), ['created /n 1']);
@@ -60,7 +60,7 @@ test('one-shot watches fire once, for their event type, with the zxid of the tra
 });
 
 test('a watch on a path that is invalid UTF-8 is matched by the same bytes', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   const ask = (opcode: number, last: number): string =>
     fixture.read(
       opcode,
@@ -78,7 +78,7 @@ test('a watch on a path that is invalid UTF-8 is matched by the same bytes', () 
 });
 
 test('trap 51: an exists watch on a missing znode is a data watch', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   const ask = (opcode: number, type: number): string =>
     fixture.read(opcode, pathVersionBody('/m', type), ALICE, watcher).err;
   const isThere = (type: number): string => ask(OpCode.checkWatches, type);
@@ -100,7 +100,7 @@ test('trap 51: an exists watch on a missing znode is a data watch', () => {
 });
 
 test('a read that fails sets no watch, except exists of a missing znode', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   fixture.create('/locked', { acl: worldAcl(30) });
   for (const opcode of [OpCode.exists, OpCode.getData, OpCode.getChildren, OpCode.getChildren2]) {
     watchBy(fixture, watcher, opcode, '/locked');
@@ -118,7 +118,7 @@ function watchAll(fixture: StateFixture, watcher: TestWatcher, path: string): vo
 }
 
 test('trap 43: one frame per trigger, and a delete consumes both data and child watches', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   const triggers: readonly [act: () => void, told: string[]][] = [
     [() => fixture.create('/n'), ['created /n 1', 'children / 1']],
     [() => fixture.setData('/n', 'x'), ['changed /n 2']],
@@ -138,7 +138,7 @@ test('trap 43: one frame per trigger, and a delete consumes both data and child 
 });
 
 test('events of one change come in the order of the protocol', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   addWatch(fixture, watcher, '/', AddWatchMode.PERSISTENT);
   addWatch(fixture, watcher, '/n', AddWatchMode.PERSISTENT);
   fixture.create('/n');
@@ -157,7 +157,7 @@ test('events of one change come in the order of the protocol', () => {
 });
 
 test('trap 48: recursive watches match by path component, and / matches everything', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   addWatch(fixture, watcher, '/a', AddWatchMode.PERSISTENT_RECURSIVE);
   fixture.create('/ab');
   fixture.create('/a');
@@ -183,7 +183,7 @@ test('trap 48: recursive watches match by path component, and / matches everythi
 });
 
 test('the watches of a multi fire per operation, all with its zxid', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   addWatch(fixture, watcher, '/', AddWatchMode.PERSISTENT_RECURSIVE);
   const acl = worldAcl(31);
   const ops: MultiOp[] = [
@@ -201,7 +201,7 @@ test('the watches of a multi fire per operation, all with its zxid', () => {
 });
 
 test('trap 46: a writer that watches its own znode gets the event before the reply', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   fixture.create('/n', { flags: 1 });
   watchBy(fixture, watcher, OpCode.getData, '/n');
   const prepared = fixture.prepare(OpCode.setData, setDataBody('/n', 'x'));
@@ -213,7 +213,7 @@ test('trap 46: a writer that watches its own znode gets the event before the rep
 });
 
 test('replay fires nothing and leaves the watches alone', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   watchBy(fixture, watcher, OpCode.exists, '/n');
   const { entry } = fixture.prepare(OpCode.create, (w) => {
     w.string('/n');
@@ -231,7 +231,7 @@ test('replay fires nothing and leaves the watches alone', () => {
 });
 
 test('trap 44: watches are removed when the connection closes', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   fixture.create('/n');
   for (const path of ['/', '/n', '/m']) watchAll(fixture, watcher, path);
   fixture.state.removeWatcher(watcher);
@@ -268,7 +268,7 @@ const DENIED: readonly [
 test('trap 47: an event without READ permission is suppressed, and its watch is removed', () => {
   for (const [name, opcode, path, act] of DENIED) {
     for (const perms of [30, 31]) {
-      const { fixture, watcher } = bedWithWatcher();
+      const { fixture, watcher } = fixtureWithWatcher();
       fixture.create('/p');
       fixture.create('/p/n');
       watchBy(fixture, watcher, opcode, path);
@@ -283,7 +283,7 @@ test('trap 47: an event without READ permission is suppressed, and its watch is 
 });
 
 test('an event is filtered by the ACL of its znode, using the current identities', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   const bob = { scheme: 'digest', id: 'bob:secret' };
   fixture.create('/p', { acl: [...worldAcl(30), { perms: 1, ...bob }] });
   addWatch(fixture, watcher, '/p', AddWatchMode.PERSISTENT);
@@ -299,7 +299,7 @@ test('an event is filtered by the ACL of its znode, using the current identities
 });
 
 test('two watchers are both notified', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   const other = new TestWatcher(8, BOB.identities);
   fixture.state.addWatcher(other);
   watchBy(fixture, watcher, OpCode.exists, '/n');
@@ -309,7 +309,7 @@ test('two watchers are both notified', () => {
 });
 
 test('a watch on the empty path is not a watch on the root', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   watchBy(fixture, watcher, OpCode.getChildren, '');
   watchBy(fixture, watcher, OpCode.getData, '');
   fixture.create('/n');
@@ -318,7 +318,7 @@ test('a watch on the empty path is not a watch on the root', () => {
 });
 
 test('addWatch accepts any non-null path, but only known modes', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   for (const path of ['/missing', 'odd//path', '']) addWatch(fixture, watcher, path, 1);
   for (const mode of [-1, 2]) {
     const reply = fixture.read(OpCode.addWatch, pathVersionBody('/n', mode), ALICE, watcher);
@@ -328,7 +328,7 @@ test('addWatch accepts any non-null path, but only known modes', () => {
 });
 
 test('a null path has no watch of any type', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   for (const opcode of [OpCode.checkWatches, OpCode.removeWatches]) {
     const codes = [0, 1, 3, 5, 6].map((type) => {
       return fixture.read(opcode, pathVersionBody(null, type), ALICE, watcher).err;
@@ -347,7 +347,7 @@ const LETTERS: readonly [string, number][] = [
 
 /** Sets a watch for each of `modes`, sends the request, and returns its code and the modes left. */
 function askFor(opcode: number, type: number, modes: string): [string, string] {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   fixture.create('/n');
   if (modes.includes('d')) watchBy(fixture, watcher, OpCode.getData, '/n');
   if (modes.includes('c')) watchBy(fixture, watcher, OpCode.getChildren, '/n');
@@ -387,7 +387,7 @@ test('checkWatches and removeWatches support all five watcher types', () => {
 });
 
 test('trap 52: removing a persistent watch also stops its child events', () => {
-  const { fixture, watcher } = bedWithWatcher();
+  const { fixture, watcher } = fixtureWithWatcher();
   addWatch(fixture, watcher, '/', AddWatchMode.PERSISTENT);
   fixture.create('/a');
   assert.deepEqual(watcher.take(), ['children / 1']);

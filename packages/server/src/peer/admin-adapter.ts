@@ -14,7 +14,7 @@ import type { StateLoad } from '../ops/whole-state.ts';
 import type { RestoreResult, RestoreUpload } from './api/restore.ts';
 import type { ServerContext } from './context/server-context.ts';
 import type { ServerStats } from './context/server-stats.ts';
-import type { SnapshotKeeper } from './snapshot-keeper.ts';
+import type { SnapshotScheduler } from './snapshot-scheduler.ts';
 import { type AdminWorld, answerCommand, type Parameters } from './view/admin-commands.ts';
 import { type Json, Monitored } from './view/json-text.ts';
 import type { PeerView } from './view/peer-view.ts';
@@ -49,10 +49,10 @@ interface Restorer {
 export class AdminAdapter {
   readonly #server: Server;
   readonly #view: PeerView;
-  readonly #snapshots: SnapshotKeeper;
+  readonly #snapshots: SnapshotScheduler;
   readonly #restorer: Restorer;
 
-  constructor(server: Server, view: PeerView, snapshots: SnapshotKeeper, restorer: Restorer) {
+  constructor(server: Server, view: PeerView, snapshots: SnapshotScheduler, restorer: Restorer) {
     this.#restorer = restorer;
     this.#server = server;
     this.#view = view;
@@ -87,7 +87,7 @@ export class AdminAdapter {
 
   /** Passes `whenOver` the zxid of a snapshot of the current state, or -1 if not serving. */
   takeSnapshot(whenOver: (zxid: number) => void): void {
-    this.#snapshots.wish(whenOver);
+    this.#snapshots.request(whenOver);
   }
 
   get isMember(): boolean {

@@ -11,7 +11,7 @@ type Parts = Pick<ServerContext, 'overload' | 'ready'>;
 
 interface Pass {
   /** Bytes in gaps that this pass cannot release. */
-  readonly keptBytes: number;
+  readonly unreleasableBytes: number;
   step(): 'more' | 'wait' | 'done';
 }
 
@@ -59,7 +59,7 @@ export class CompactionSchedule {
     this.#running = null;
     this.#nextPassMs = this.#server.overload.ledger.nowMs + COMPACTION_PAUSE_MS;
     // Gaps from records that were deleted during this pass count towards the next pass.
-    this.#leftBytes = store === current ? Math.min(pass.keptBytes, store.freeBytes) : 0;
+    this.#leftBytes = store === current ? Math.min(pass.unreleasableBytes, store.freeBytes) : 0;
     this.#server.overload.measure();
   }
 }

@@ -48,7 +48,7 @@ export class IdleSleep {
   }
 
   #hasWorked(): boolean {
-    const { ready, stats, disk, overload, pace, loader } = this.#server;
+    const { ready, stats, storage, overload, pace, loader } = this.#server;
     if (loader.isLoading) return true;
     const requestCount = stats.packetsReceived - stats.operations.of(PING);
     // A process that was clearly late stays awake, so that its next pauses are measured in full.
@@ -56,7 +56,7 @@ export class IdleSleep {
     const hasChanged = progress !== this.#progress;
     this.#progress = progress;
     const isWaiting =
-      stats.outstandingRequests + disk.unsyncedBytes + overload.ledger.holders.length > 0;
+      stats.outstandingRequests + storage.unsyncedBytes + overload.ledger.holders.length > 0;
     return hasChanged || isWaiting || ready.wantsTurn || ready.events.length > 0;
   }
 

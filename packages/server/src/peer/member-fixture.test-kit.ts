@@ -10,7 +10,12 @@ import { MemoryDisk } from '../log/memory-disk.test-kit.ts';
 import { parseEnsembleText } from '../zab/ensemble-text.ts';
 import type { PeerConfig } from './api/peer-config.ts';
 import type { Dial, Listen, LogEvent, Output, StoreConfig } from './api/ready.ts';
-import { type Answer, Booth, type BoothHost, type Voter } from './booth.test-kit.ts';
+import {
+  type Answer,
+  FixtureVoter,
+  type FixtureVoterHost,
+  type Voter,
+} from './fixture-voter.test-kit.ts';
 import type { ClientConnection } from './clients/client-connection.ts';
 import { type ClientHost, FixtureClient } from './fixture-client.test-kit.ts';
 import { configOf, HASHES, START_MS, WALL_START_MS } from './fixture-config.test-kit.ts';
@@ -41,7 +46,7 @@ export function ledBy2(peerEpoch: number, zxid = 0): Answer {
   });
 }
 
-export class MemberFixture implements ClientHost, BoothHost {
+export class MemberFixture implements ClientHost, FixtureVoterHost {
   readonly disk: MemoryDisk;
   readonly peer: Peer;
   readonly events: LogEvent[] = [];
@@ -63,7 +68,7 @@ export class MemberFixture implements ClientHost, BoothHost {
   isConfigStuck = false;
   /** The error with which every disk request completes; null for success. */
   diskError: string | null = null;
-  readonly #links = new Map<number, FixtureLink | Booth>();
+  readonly #links = new Map<number, FixtureLink | FixtureVoter>();
   readonly #clients = new Map<number, FixtureClient>();
   #gone: number[] = [];
   /** Listen requests whose result has not been reported to the server yet. */
@@ -76,7 +81,7 @@ export class MemberFixture implements ClientHost, BoothHost {
     const { config: ensemble, error } = parseEnsembleText(THREE_TEXT);
     assert.ok(ensemble !== null, error ?? '');
     const full = configOf({ sid: 3, ensemble, ...changes });
-    const seed = { config: full, disk, hashes: HASHES, seed: 7 };
+    const seed = { config: full, reader: disk, hashes: HASHES, seed: 7 };
     this.peer = new Peer(seed, this.nowMs, WALL_START_MS);
     this.voter = () => null;
     this.peer.onClock(this.nowMs, WALL_START_MS);
@@ -214,7 +219,7 @@ export class MemberFixture implements ClientHost, BoothHost {
     if (kind === 'election' && this.deserted.has(`${host}:${port}`)) {
       this.#gone.push(output.id);
     } else if (kind === 'election') {
-      this.#links.set(output.id, new Booth(this, output, Number(host.slice(1))));
+      this.#links.set(output.id, new FixtureVoter(this, output, Number(host.slice(1))));
     } else {
       const link = new FixtureLink(this.peer, output);
       link.isDialed = true;

@@ -21,13 +21,13 @@ import type { TlsStats } from './context/server-stats.ts';
 import { foreignAddressHint } from './foreign-address.ts';
 import { GracefulShutdown } from './graceful-shutdown.ts';
 import { IdleSleep } from './idle-sleep.ts';
-import { SoloServer } from './leader/solo-server.ts';
-import { checkLoneStart, standaloneGapText } from './lone-start.ts';
+import { StandaloneServer } from './leader/standalone-server.ts';
+import { checkStandaloneStart, standaloneGapText } from './standalone-start.ts';
 import { MemorySaver } from './memory-saver.ts';
 import type { MemoryLimit } from './overload/budget.ts';
 import type { DiskSpaces } from './overload/disk-policy.ts';
 import { EnsembleMember } from './roles/ensemble-member.ts';
-import { SnapshotKeeper } from './snapshot-keeper.ts';
+import { SnapshotScheduler } from './snapshot-scheduler.ts';
 import type { MetricRow } from './view/metrics.ts';
 import { PeerView } from './view/peer-view.ts';
 
@@ -46,10 +46,10 @@ export class Peer {
   /** Null on a standalone server. */
   readonly #member: EnsembleMember | null;
   /** Null on a member of an ensemble, and until the history is loaded. */
-  #solo: SoloServer | null = null;
+  #standalone: StandaloneServer | null = null;
   readonly #view: PeerView;
-  readonly #farewell: GracefulShutdown;
-  readonly #snapshots: SnapshotKeeper;
+  readonly #shutdown: GracefulShutdown;
+  readonly #snapshots: SnapshotScheduler;
   readonly #saver: MemorySaver;
   readonly #sleep: IdleSleep;
   #isStopping = false;
@@ -68,7 +68,7 @@ export class Peer {
     this.#server = new ServerContext(seed, listener, nowMs, wallMs);
     this.ready = this.#server.ready;
     this.#electionBindRetriesLeft = seed.config.electionBindRetries;
-    this.#snapshots = new SnapshotKeeper(this.#server);
+    this.#snapshots = new SnapshotScheduler(this.#server);
     this.#clients = new Clients(this.#server, (word, tail) => this.#view.answer(word, tail));
     this.#saver = new MemorySaver(this.#server, () => this.#clients.connections());
     this.#sleep = new IdleSleep(this.#server);
@@ -77,8 +77,8 @@ export class Peer {
       ensemble === null ? null : new EnsembleMember(this.#server, this.#clients, ensemble);
     this.#view = new PeerView(this.#server, this.#clients, this.#member);
     this.admin = new AdminAdapter(this.#server, this.#view, this.#snapshots, this);
-    this.#farewell = new GracefulShutdown(this.#server, this.#clients, this.#member, () =>
-      this.#onFarewell(),
+    this.#shutdown = new GracefulShutdown(this.#server, this.#clients, this.#member, () =>
+      this.#onShutdown(),
     );
   }
 
@@ -104,7 +104,7 @@ export class Peer {
   /** A disk request is complete, or failed. */
   onDisk(token: number, error: string | null): void {
     this.#server.logTimer.onDisk(token);
-    this.#server.disk.onDisk(token, error);
+    this.#server.storage.onDisk(token, error);
     this.#checkDisk();
   }
 
@@ -209,7 +209,7 @@ export class Peer {
   }
 
   onDiskSpace(spaces: DiskSpaces): void {
-    this.#server.overload.onDiskSpace(spaces, this.#server.disk.unsyncedBytes);
+    this.#server.overload.onDiskSpace(spaces, this.#server.storage.unsyncedBytes);
   }
 
   /** How soon `onDiskSpace` should be called again; infinite if the usual interval suffices. */
@@ -238,7 +238,7 @@ export class Peer {
 
   /** Moves pending log entries to `ready.disk` unless a write is in flight; see `machine.ts`. */
   flushLog(): void {
-    if (!this.#server.loader.isLoading) this.#server.disk.flush(this.#server.nowMs());
+    if (!this.#server.loader.isLoading) this.#server.storage.flush(this.#server.nowMs());
   }
 
   /** Called last in every turn. Runs timers and slices of long tasks, and flushes the log. */
@@ -254,11 +254,11 @@ export class Peer {
     server.overload.tick();
     this.#saver.tick();
     this.#member?.tick();
-    this.#solo?.tick();
+    this.#standalone?.tick();
     this.#clients.listener.tick();
     this.#onSynced();
     this.#clients.endTurn();
-    this.#farewell.tick();
+    this.#shutdown.tick();
     this.#snapshots.tick(this.#view.serving);
     this.flushLog();
     this.#clients.boundOutputs();
@@ -267,7 +267,7 @@ export class Peer {
     const isInDoubt = this.#member?.learning?.leaseCheck?.isPending === true;
     this.#clients.leases.endTurn(isInDoubt ? null : (this.#clients.order?.confirmedMs ?? null));
     this.#checkDisk();
-    this.#sleep.endTurn(this.#farewell.hasBegun ? null : this.#clients.order, this.#member);
+    this.#sleep.endTurn(this.#shutdown.hasBegun ? null : this.#clients.order, this.#member);
   }
 
   /**
@@ -275,17 +275,17 @@ export class Peer {
    * then sets `ready.exit`.
    */
   stop(): void {
-    if (this.#farewell.hasBegun) return;
+    if (this.#shutdown.hasBegun) return;
     this.#server.log('info', 'Peer', 'Stopping');
-    this.#farewell.begin();
+    this.#shutdown.begin();
   }
 
-  #onFarewell(): void {
+  #onShutdown(): void {
     this.#isStopping = true;
-    this.#solo?.stop('this server is stopping');
+    this.#standalone?.stop('this server is stopping');
     this.#member?.stop();
     if (this.#server.loader.isLoading) this.#end(0, 'stopped while loading');
-    else this.#stopToken = this.#server.disk.close();
+    else this.#stopToken = this.#server.storage.close();
     this.ready.wantsTurn = true;
   }
 
@@ -300,21 +300,21 @@ export class Peer {
   /** From Restorer. */
   restore(upload: RestoreUpload, whenOver: (result: RestoreResult) => void): void {
     const onRestored = (): void => whenOver({ state: 'restored', waitingFor: [], error: null });
-    if (this.#member === null) this.#restoreAlone(upload, onRestored);
+    if (this.#member === null) this.#restoreStandalone(upload, onRestored);
     else this.#member.restore.begin(upload, whenOver);
   }
 
   /** Restores at a zxid above any that clients saw. Ends all sessions and sets old files aside. */
-  #restoreAlone({ load, zxid: restoredZxid }: RestoreUpload, whenOver: () => void): void {
-    const { state, disk, committedLog, config } = this.#server;
-    this.#solo?.stop('a snapshot is being restored');
-    this.#solo = null;
-    const zxid = Math.max(restoredZxid, disk.lastLoggedZxid) + 1;
+  #restoreStandalone({ load, zxid: restoredZxid }: RestoreUpload, whenOver: () => void): void {
+    const { state, storage, committedLog, config } = this.#server;
+    this.#standalone?.stop('a snapshot is being restored');
+    this.#standalone = null;
+    const zxid = Math.max(restoredZxid, storage.lastLoggedZxid) + 1;
     load.install(zxid);
     endSessions(state, zxid);
     committedLog.clear();
     const digest = config.digestEnabled ? state.digest() : null;
-    const token = disk.installSnapshot(state.openStream(), zxid, digest, 'kept');
+    const token = storage.installSnapshot(state.openStream(), zxid, digest, 'kept');
     this.#restored = { token, whenOver };
   }
 
@@ -324,25 +324,25 @@ export class Peer {
   }
 
   #onLoaded(): void {
-    const { disk } = this.#server;
+    const { storage } = this.#server;
     this.#server.log(
       'info',
       'Peer',
-      `Loaded the data from disk up to zxid 0x${disk.lastLoggedZxid.toString(16)}`,
+      `Loaded the data from disk up to zxid 0x${storage.lastLoggedZxid.toString(16)}`,
     );
-    this.#syncedZxid = disk.syncedZxid;
+    this.#syncedZxid = storage.syncedZxid;
     if (this.#isStopping) return;
     if (this.#member !== null) {
       this.#member.start();
       return;
     }
     if (!this.#mayBeStandalone()) return;
-    this.#solo = new SoloServer(this.#server, this.#clients);
-    this.#solo.start();
+    this.#standalone = new StandaloneServer(this.#server, this.#clients);
+    this.#standalone.start();
   }
 
   #mayBeStandalone(): boolean {
-    const { disk, state, config } = this.#server;
+    const { storage, state, config } = this.#server;
     const { gap } = state.agreement;
     // With snapshot.trust.empty, the operator has accepted that the beginning may be missing.
     if (gap !== null && !(gap.afterZxid === 0 && config.snapshotTrustEmpty)) {
@@ -350,7 +350,7 @@ export class Peer {
       return false;
     }
     const { nodes } = state.database.tree;
-    const evaluation = checkLoneStart(disk.origin.voters, nodes, config.mayGoOnAlone);
+    const evaluation = checkStandaloneStart(storage.origin.voters, nodes, config.mayGoOnAlone);
     if (evaluation === null) return true;
     if (evaluation.isRefused) this.#end(EXIT_INVALID_CONFIG, evaluation.sentence);
     else this.#server.log('warn', 'Peer', evaluation.sentence);
@@ -365,10 +365,10 @@ export class Peer {
 
   #onRestored(whenOver: () => void): void {
     this.#restored = null;
-    this.#syncedZxid = this.#server.disk.syncedZxid;
+    this.#syncedZxid = this.#server.storage.syncedZxid;
     if (!this.#isStopping) {
-      this.#solo = new SoloServer(this.#server, this.#clients);
-      this.#solo.start();
+      this.#standalone = new StandaloneServer(this.#server, this.#clients);
+      this.#standalone.start();
     }
     whenOver();
   }
@@ -376,17 +376,17 @@ export class Peer {
   /** Reports the log's progress to the role. */
   #onSynced(): void {
     if (this.#server.loader.isLoading) return;
-    const synced = this.#server.disk.syncedZxid;
+    const synced = this.#server.storage.syncedZxid;
     const isProgress = synced > this.#syncedZxid;
     // After a TRUNC or SNAP, the synced zxid may be lower than before.
     this.#syncedZxid = synced;
     if (!isProgress) return;
     this.#member?.onSynced(synced);
-    this.#solo?.onSynced(synced);
+    this.#standalone?.onSynced(synced);
   }
 
   #checkDisk(): void {
-    const { failure } = this.#server.disk;
+    const { failure } = this.#server.storage;
     if (failure !== null) this.#end(failure.code, failure.message);
   }
 

@@ -11,7 +11,7 @@ import type { LogEvent } from './api/ready.ts';
 import { AUDIT_SOURCE } from './clients/audit-log.ts';
 import type { FixtureClient } from './fixture-client.test-kit.ts';
 import { ServerFixture } from './server-fixture.test-kit.ts';
-import { SnapshotKeeper } from './snapshot-keeper.ts';
+import { SnapshotScheduler } from './snapshot-scheduler.ts';
 import { jsonText } from './view/json-text.ts';
 
 const WORLD = { properties: new Map(), configText: null, snapshotTime: () => 0 };
@@ -27,7 +27,7 @@ export class ReportFixture extends ServerFixture {
       this.events.push({ level, thread, source, message });
     };
     const restorer = { isAlone: true, restore: () => undefined };
-    this.#quorumListener = new AdminAdapter(server, view, new SnapshotKeeper(server), restorer);
+    this.#quorumListener = new AdminAdapter(server, view, new SnapshotScheduler(server), restorer);
   }
 
   /** Sends one request and runs the server. Returns the name of the reply's code, or `no reply`. */

@@ -13,7 +13,7 @@ import { Clients } from './clients/clients.ts';
 import { ServerContext } from './context/server-context.ts';
 import { type ClientHost, FixtureClient } from './fixture-client.test-kit.ts';
 import { configOf, HASHES, START_MS, WALL_START_MS } from './fixture-config.test-kit.ts';
-import { SoloServer } from './leader/solo-server.ts';
+import { StandaloneServer } from './leader/standalone-server.ts';
 import { MemorySaver } from './memory-saver.ts';
 import { SnapshotTaker } from './snapshot-taker.ts';
 import { PeerView } from './view/peer-view.ts';
@@ -28,14 +28,14 @@ export class ServerFixture implements ClientHost {
   readonly #clients = new Map<number, FixtureClient>();
   readonly #saver: MemorySaver;
   readonly #snapshots: SnapshotTaker;
-  #solo: SoloServer | null = null;
+  #standalone: StandaloneServer | null = null;
   #syncedZxid = 0;
   nowMs: number = START_MS;
   /** The offset that the test has applied to the wall clock. */
   wallShiftMs = 0;
 
   constructor(changes: Partial<PeerConfig> = {}) {
-    const seed = { config: configOf(changes), disk: this.disk, hashes: HASHES, seed: 1 };
+    const seed = { config: configOf(changes), reader: this.disk, hashes: HASHES, seed: 1 };
     const listener = { onStored: () => undefined, onTruncated: () => undefined };
     this.server = new ServerContext(seed, listener, this.nowMs, WALL_START_MS);
     this.#snapshots = new SnapshotTaker(this.server);
@@ -43,25 +43,25 @@ export class ServerFixture implements ClientHost {
     this.#saver = new MemorySaver(this.server, () => this.clients.connections());
     this.view = new PeerView(this.server, this.clients, null);
     this.server.loader.reload(() => this.serve());
-    this.#settle(() => this.server.disk.snapshotZxid === 0);
+    this.#settle(() => this.server.storage.snapshotZxid === 0);
   }
 
   /** A new role begins to serve. */
   serve(): void {
-    this.#solo = new SoloServer(this.server, this.clients);
-    this.#solo.start();
+    this.#standalone = new StandaloneServer(this.server, this.clients);
+    this.#standalone.start();
   }
 
   /** Ends the role. Its pending requests are never answered. */
   endRole(reason = 'the role is over'): void {
-    this.#solo = null;
+    this.#standalone = null;
     this.clients.closeAll(reason);
     this.server.state.discardPending();
   }
 
   /** Starts shutting down the server. No other role follows. */
   stop(): void {
-    this.#solo?.stop('this server is stopping');
+    this.#standalone?.stop('this server is stopping');
   }
 
   /** Opens a connection without sending anything. */
@@ -111,7 +111,7 @@ export class ServerFixture implements ClientHost {
     const tokens = this.disk.complete();
     for (const token of tokens) {
       server.logTimer.onDisk(token);
-      server.disk.onDisk(token, null);
+      server.storage.onDisk(token, null);
     }
     let moved = tokens.length > 0;
     for (const client of this.#clients.values()) if (client.deliver()) moved = true;
@@ -140,15 +140,15 @@ export class ServerFixture implements ClientHost {
     server.loader.step(1 << 20);
     server.overload.tick();
     this.#saver.tick();
-    this.#solo?.tick();
-    const { syncedZxid } = server.disk;
-    if (syncedZxid > this.#syncedZxid) this.#solo?.onSynced(syncedZxid);
+    this.#standalone?.tick();
+    const { syncedZxid } = server.storage;
+    if (syncedZxid > this.#syncedZxid) this.#standalone?.onSynced(syncedZxid);
     this.#syncedZxid = syncedZxid;
     clients.endTurn();
     if (!server.loader.isLoading) {
-      if (server.disk.wantsSnapshot()) this.#snapshots.start();
+      if (server.storage.wantsSnapshot()) this.#snapshots.start();
       if (this.#snapshots.stepWork(1 << 20)) server.ready.wantsTurn = true;
-      server.disk.flush();
+      server.storage.flush();
     }
     clients.boundOutputs();
     this.view.tick();

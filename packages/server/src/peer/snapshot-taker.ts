@@ -7,7 +7,7 @@ import { ZXID_NONE, zxidToHex } from '@zabra/protocol';
 import { snapshotName } from '../log/file-names.ts';
 import type { ServerContext } from './context/server-context.ts';
 
-type Server = Pick<ServerContext, 'clock' | 'config' | 'disk' | 'log' | 'state' | 'stats'>;
+type Server = Pick<ServerContext, 'clock' | 'config' | 'storage' | 'log' | 'state' | 'stats'>;
 
 export class SnapshotTaker {
   readonly #server: Server;
@@ -21,9 +21,9 @@ export class SnapshotTaker {
 
   /** Begins a snapshot of the state as it is now, which must hold nothing uncommitted (S2). */
   start(): void {
-    const { config, state, disk } = this.#server;
+    const { config, state, storage } = this.#server;
     const { lastProcessedZxid } = state;
-    if (!disk.maySnapshot) return;
+    if (!storage.maySnapshot) return;
     this.#zxid = lastProcessedZxid;
     this.#startedAtMs = this.#server.clock.nowMs;
     const digest = config.digestEnabled ? state.digest() : null;
@@ -33,14 +33,14 @@ export class SnapshotTaker {
       'FileTxnSnapLog',
       `Snapshotting: 0x${zxidToHex(lastProcessedZxid)} to ${file}`,
     );
-    disk.startSnapshot(state.openStream(), lastProcessedZxid, digest);
+    storage.startSnapshot(state.openStream(), lastProcessedZxid, digest);
   }
 
   /** Advances background disk work; true if it needs another turn soon. */
   stepWork(bytesMax: number): boolean {
     this.#server.state.database.tree.nodes.retention.reclaim();
-    const isMoreWanted = this.#server.disk.stepWork(bytesMax);
-    if (this.#zxid !== ZXID_NONE && this.#server.disk.snapshotZxid === this.#zxid) {
+    const isMoreWanted = this.#server.storage.stepWork(bytesMax);
+    if (this.#zxid !== ZXID_NONE && this.#server.storage.snapshotZxid === this.#zxid) {
       this.#zxid = ZXID_NONE;
       const tookMs = Math.round(this.#server.clock.nowMs - this.#startedAtMs);
       this.#server.stats.snapshotTimeMs.add(tookMs);

@@ -11,22 +11,22 @@ const PAUSE_MS_MIN = 50;
 const PAUSE_MS_MAX = 1000;
 /** Node fires a longer timer at once. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
-const SAY_FIRST_MS = 2000;
-const SAY_AGAIN_MS = 10_000;
+const REPORT_FIRST_MS = 2000;
+const REPORT_AGAIN_MS = 10_000;
 
 export class Deadline {
   readonly #timeoutMs: number;
-  readonly #say: (line: string) => void;
+  readonly #print: (line: string) => void;
   readonly #startMs = performance.now();
   readonly #over = new AbortController();
   readonly #timer: NodeJS.Timeout;
   #pauseMs = PAUSE_MS_MIN;
-  #sayAtMs = this.#startMs + SAY_FIRST_MS;
+  #reportAtMs = this.#startMs + REPORT_FIRST_MS;
   #awaited = 'an answer';
 
-  constructor(timeoutMs: number, say: (line: string) => void) {
+  constructor(timeoutMs: number, print: (line: string) => void) {
     this.#timeoutMs = timeoutMs;
-    this.#say = say;
+    this.#print = print;
     this.#timer = setTimeout(() => this.#over.abort(this.#error()), this.leftMs);
   }
 
@@ -49,10 +49,10 @@ export class Deadline {
   async pause(awaited: string): Promise<void> {
     this.#awaited = awaited;
     const nowMs = performance.now();
-    if (nowMs >= this.#sayAtMs) {
-      this.#sayAtMs = nowMs + SAY_AGAIN_MS;
+    if (nowMs >= this.#reportAtMs) {
+      this.#reportAtMs = nowMs + REPORT_AGAIN_MS;
       const spentS = Math.round((nowMs - this.#startMs) / 1000);
-      this.#say(`${spentS} of ${this.#timeoutMs / 1000} s: waiting for ${awaited}`);
+      this.#print(`${spentS} of ${this.#timeoutMs / 1000} s: waiting for ${awaited}`);
     }
     const { signal } = this;
     await sleep(this.#pauseMs, undefined, { signal }).catch(() => {});

@@ -52,7 +52,7 @@ interface Omission {
 export function evaluate(states: readonly MemberState[]): Evaluation {
   const faults: string[] = [];
   for (const state of states) {
-    const address = addressOf(state.place);
+    const address = addressOf(state.endpoint);
     const { role, presence, reason } = state;
     if (role === null) faults.push(`${address} ${PRESENCE_TEXTS[presence]}: ${reason}`);
     faults.push(...integrityFaults(state));
@@ -74,12 +74,12 @@ export function evaluate(states: readonly MemberState[]): Evaluation {
   const digest = compareDigests(states);
   const wrong = [...digest].filter(([, text]) => text.startsWith('differs'));
   if (wrong.length > 0) {
-    const who = wrong.map(([{ place }]) => addressOf(place)).join(', ');
+    const who = wrong.map(([{ endpoint }]) => addressOf(endpoint)).join(', ');
     faults.push(`The data of ${who} differs from that of the others`);
   }
   const omissions = states.flatMap((state) => omissionsOf(state, digest.has(state)));
   const unseen = whyUnlisted === null ? [] : [`observers that are not named: ${whyUnlisted}`];
-  const unmatched = (states[0]?.place.unmatched ?? []).map(
+  const unmatched = (states[0]?.endpoint.unmatched ?? []).map(
     (address) => `the named address ${address}: no server serves there, and it matches no member`,
   );
   const hiddenCount = states.every(({ role }) => role !== null) ? 0 : hiddenFollowerCount(states);
@@ -108,9 +108,9 @@ export function evaluate(states: readonly MemberState[]): Evaluation {
 
 /** Null unless the servers belong to an ensemble whose member list could not be read. */
 function whyListIsMissing(states: readonly MemberState[]): string | null {
-  const member = states.find(({ place, role }) => place.sid === null && isEnsembleMode(role));
+  const member = states.find(({ endpoint, role }) => endpoint.sid === null && isEnsembleMode(role));
   if (member === undefined) return null;
-  const { whyUnlisted } = member.place;
+  const { whyUnlisted } = member.endpoint;
   return `the member list cannot be read${whyUnlisted === undefined ? '' : ` (${whyUnlisted})`}`;
 }
 
@@ -152,7 +152,7 @@ function lacksMntr({ watchCount, failure }: MemberState): boolean {
 function roomFaults(states: readonly MemberState[]): string[] {
   const faults = states
     .filter(({ room }) => room?.isSnapshotFailing === true)
-    .map(({ place }) => `${addressOf(place)} cannot write a snapshot; see its log`);
+    .map(({ endpoint }) => `${addressOf(endpoint)} cannot write a snapshot; see its log`);
   if (states.some(({ room }) => room?.isRefusing === true)) {
     faults.push(
       'Writes that grow the data are refused. Delete znodes or add space; see the server logs',
@@ -166,7 +166,7 @@ function checkLimits(states: readonly MemberState[]): Pick<Evaluation, 'faults' 
   const highest = (kind: keyof LimitRatios) => {
     const ratio = Math.max(0, ...states.map(({ limits }) => limits?.[kind] ?? 0));
     const state = states.find(({ limits }) => limits?.[kind] === ratio);
-    const address = state === undefined ? '' : addressOf(state.place);
+    const address = state === undefined ? '' : addressOf(state.endpoint);
     return { ratio, percent: `${Math.floor(Math.round(ratio * 10_000) / 100)}%`, address };
   };
   const [quota, sequence, list] = [highest('quota'), highest('sequence'), highest('childList')];
@@ -190,10 +190,10 @@ function checkLimits(states: readonly MemberState[]): Pick<Evaluation, 'faults' 
   return { faults, warnings };
 }
 
-function integrityFaults({ place, role, integrity }: MemberState): string[] {
+function integrityFaults({ endpoint, role, integrity }: MemberState): string[] {
   // For a member that is not serving, this is already reported as the reason.
   if (role === null || integrity === null) return [];
-  const address = addressOf(place);
+  const address = addressOf(endpoint);
   return [
     ...(integrity.isDamaged ? [`${address} has damaged files that are not repaired yet`] : []),
     ...(integrity.isDiverged ? [`${address} reports that its data may have diverged`] : []),
@@ -212,9 +212,9 @@ function summaryOf(omissions: readonly Omission[]): string[] {
 }
 
 function omissionsOf(state: MemberState, isCompared: boolean): Omission[] {
-  const { place, role, version, integrity, failure, whyNoDigests } = state;
+  const { endpoint, role, version, integrity, failure, whyNoDigests } = state;
   if (role === null) return [];
-  const address = addressOf(place);
+  const address = addressOf(endpoint);
   const parts: Omission[] = [];
   const usualCure = lacksMntr(state) ? 'setting' : 'other';
   const add = (subject: string, why: string, cure: Omission['cure'] = usualCure) =>

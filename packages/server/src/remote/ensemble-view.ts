@@ -16,11 +16,11 @@ import { askMembers } from './member-state.ts';
 import {
   addressOf,
   hasAddress,
-  type ListedPlace,
-  type MemberPlace,
+  type ListedEndpoint,
+  type MemberEndpoint,
   PORT_DEFAULT,
-  placeOf,
-  placesOf,
+  endpointOf,
+  endpointsOf,
   withoutWildcards,
 } from './members.ts';
 import { openSession, type SessionFlags, withoutChroot, wordTlsOf } from './session.ts';
@@ -71,7 +71,7 @@ export class EnsembleView {
   #committed: EnsembleConfig | null = null;
   #verdicts = new Verdicts();
   /** A search may open sessions, so its result is kept while the server lines are the same. */
-  #found: { readonly lines: string; readonly places: readonly ListedPlace[] } | null = null;
+  #found: { readonly lines: string; readonly endpoints: readonly ListedEndpoint[] } | null = null;
 
   private constructor(client: ZooKeeperClient, options: ViewOptions, deadline: Deadline) {
     this.client = client;
@@ -106,15 +106,15 @@ export class EnsembleView {
 
   /** Opens a session at the member's address. Returns the reason if that fails. */
   async identityOf(member: Member, config: EnsembleConfig): Promise<ServerIdentity | string> {
-    const places = this.#found?.places ?? (await this.#locate(config));
-    const place = places.find(({ sid }) => sid === member.sid);
-    if (place === undefined || !hasAddress(place)) return 'its client address is unknown';
-    return await this.#identityAt(place, config);
+    const endpoints = this.#found?.endpoints ?? (await this.#locate(config));
+    const endpoint = endpoints.find(({ sid }) => sid === member.sid);
+    if (endpoint === undefined || !hasAddress(endpoint)) return 'its client address is unknown';
+    return await this.#identityAt(endpoint, config);
   }
 
-  #identityAt(place: MemberPlace, config: EnsembleConfig): Promise<ServerIdentity | string> {
+  #identityAt(endpoint: MemberEndpoint, config: EnsembleConfig): Promise<ServerIdentity | string> {
     const reference = { server: this.client.server, config };
-    return askIdentity(addressOf(place), reference, this.#options, this.#deadline.signal);
+    return askIdentity(addressOf(endpoint), reference, this.#options, this.#deadline.signal);
   }
 
   async #readConfig(): Promise<{ readonly config: EnsembleConfig; readonly server: string }> {
@@ -136,36 +136,41 @@ export class EnsembleView {
   async reconfigure({ version, ...change }: MemberChange): Promise<EnsembleConfig> {
     const { signal } = this.#deadline;
     this.#deadline.awaits('the ensemble to commit the change');
-    const wish = { ...change, version: BigInt(version), signal };
-    return this.#onCommitted(parseConfig((await this.client.reconfig(wish)).data));
+    const request = { ...change, version: BigInt(version), signal };
+    return this.#onCommitted(parseConfig((await this.client.reconfig(request)).data));
   }
 
   /** Asks these servers, which need not be members yet, and checks that the answers are theirs. */
   async states(config: EnsembleConfig): Promise<MemberStates> {
-    const places = await this.#checkedPlaces(config);
+    const endpoints = await this.#checkedEndpoints(config);
     const timeoutMs = Math.min(ASK_MS_MAX, this.#deadline.leftMs);
-    return statesOf(places, await pollMembers(places, wordTlsOf(this.#options), timeoutMs));
+    return statesOf(endpoints, await pollMembers(endpoints, wordTlsOf(this.#options), timeoutMs));
   }
 
   /** Like `states`, but also consults the leader on members that seem down. Too slow for polls. */
   async inspect(config: EnsembleConfig): Promise<MemberStates> {
-    const places = await this.#checkedPlaces(config);
-    return statesOf(places, await askMembers(places, wordTlsOf(this.#options), null));
+    const endpoints = await this.#checkedEndpoints(config);
+    return statesOf(endpoints, await askMembers(endpoints, wordTlsOf(this.#options), null));
   }
 
-  async #checkedPlaces(config: EnsembleConfig): Promise<readonly ListedPlace[]> {
+  async #checkedEndpoints(config: EnsembleConfig): Promise<readonly ListedEndpoint[]> {
     const committed = this.#committed ?? (await this.config());
-    return (await this.#locate(config)).map((place) => ({
-      ...place,
+    return (await this.#locate(config)).map((endpoint) => ({
+      ...endpoint,
       check: async (sighting) => {
-        const verdict = await this.#verdicts.onPoll(place.sid, sighting, async (mode) => {
-          return checkAnswer(place.sid, committed, mode, await this.#identityAt(place, committed));
+        const verdict = await this.#verdicts.onPoll(endpoint.sid, sighting, async (mode) => {
+          return checkAnswer(
+            endpoint.sid,
+            committed,
+            mode,
+            await this.#identityAt(endpoint, committed),
+          );
         });
         // A change waits for this member, so the next poll must try again.
-        if (verdict?.kind === 'unproven') this.#verdicts.forget(place.sid);
-        if (place.origin === 'named') {
+        if (verdict?.kind === 'unproven') this.#verdicts.forget(endpoint.sid);
+        if (endpoint.origin === 'named') {
           // A proxy may lead to another member at any time.
-          this.#verdicts.forget(place.sid);
+          this.#verdicts.forget(endpoint.sid);
           if (verdict?.isOther) this.#found = null;
         }
         return verdict;
@@ -173,21 +178,21 @@ export class EnsembleView {
     }));
   }
 
-  async #locate(config: EnsembleConfig): Promise<readonly ListedPlace[]> {
+  async #locate(config: EnsembleConfig): Promise<readonly ListedEndpoint[]> {
     const lines = formatEnsembleText(config);
-    if (this.#found?.lines === lines) return this.#found.places;
+    if (this.#found?.lines === lines) return this.#found.endpoints;
     const flags = this.#options;
     const { servers, clientPort } = flags;
-    const named = placesOf(servers);
+    const named = endpointsOf(servers);
     // The client has no server while it reconnects.
-    const server = this.client.server || addressOf(named[0] as MemberPlace);
+    const server = this.client.server || addressOf(named[0] as MemberEndpoint);
     const isSecure = wordTlsOf(flags) !== null;
     const isUnknown = clientPort === 0 || (isSecure && clientPort === PORT_DEFAULT);
-    const port = isUnknown ? placeOf(server).port : clientPort;
+    const port = isUnknown ? endpointOf(server).port : clientPort;
     const search = { server, config, sidByte: sidByteOf(this.client), named, port, flags };
-    const places = await locateMembers({ ...search, cancel: this.#deadline.signal });
-    this.#found = { lines, places };
-    return places;
+    const endpoints = await locateMembers({ ...search, cancel: this.#deadline.signal });
+    this.#found = { lines, endpoints };
+    return endpoints;
   }
 
   /** A verdict holds only for the configuration that it was reached with. */
@@ -198,8 +203,11 @@ export class EnsembleView {
   }
 }
 
-function statesOf(places: readonly ListedPlace[], answers: readonly MemberAnswer[]): MemberStates {
-  return new Map(places.map(({ sid }, index) => [sid, stateOf(answers[index] as MemberAnswer)]));
+function statesOf(
+  endpoints: readonly ListedEndpoint[],
+  answers: readonly MemberAnswer[],
+): MemberStates {
+  return new Map(endpoints.map(({ sid }, index) => [sid, stateOf(answers[index] as MemberAnswer)]));
 }
 
 function stateOf(answer: MemberAnswer): MemberState {

@@ -19,7 +19,7 @@ interface Measured extends Partial<MemberState> {
 function statesOf(members: readonly Measured[]): MemberState[] {
   const trips = Object.fromEntries(members.slice(1).map((one, at) => [at + 2, one.trip ?? 1]));
   return members.map(({ sync = 2, pause = 0, busy = 0.1, cpu = 0.1, ...facts }, index) => ({
-    place: { sid: index + 1, host: `zk${index + 1}`, port: 2181 },
+    endpoint: { sid: index + 1, host: `zk${index + 1}`, port: 2181 },
     presence: 'serving',
     version: null,
     role: index === 0 ? 'leader' : 'follower',

@@ -75,8 +75,8 @@ const SLOWNESS: readonly Rule[] = [
 export function findCauses(states: readonly MemberState[]): Finding[] {
   const serving = states.filter(({ role }) => role !== null);
   return serving.flatMap((state) => {
-    const { sid } = state.place;
-    const member = addressOf(state.place);
+    const { sid } = state.endpoint;
+    const member = addressOf(state.endpoint);
     const name = sid === null ? member : `Member ${sid} (${member})`;
     const slowness = SLOWNESS.map((rule) => rule(state, serving)).find((one) => one !== null);
     return [slowness ?? null, lowMemory(state), lowDisk(state)].flatMap((verdict) => {
@@ -96,9 +96,9 @@ export function isBusy({ timing }: MemberState): boolean {
 }
 
 /** The round trip between a learner and the member that serves it; null if none is reported. */
-export function linkOf({ place }: MemberState, states: readonly MemberState[]) {
+export function linkOf({ endpoint }: MemberState, states: readonly MemberState[]) {
   for (const master of states) {
-    const roundTripMs = master.timing?.roundTripMs[String(place.sid)];
+    const roundTripMs = master.timing?.roundTripMs[String(endpoint.sid)];
     if (roundTripMs !== undefined) return { master, roundTripMs };
   }
   return null;
@@ -239,7 +239,7 @@ function slowLink(state: MemberState, states: readonly MemberState[]): Verdict |
   const master = linkOf(state, states)?.master;
   const delay = master === undefined || isHub(master) ? null : excessOf(state, master);
   if (master === undefined || delay === null) return null;
-  const evidence = `has a round trip to member ${master.place.sid} of ${delay}`;
+  const evidence = `has a round trip to member ${master.endpoint.sid} of ${delay}`;
   return { cause: 'slow-link', evidence, nextStep };
 }
 

@@ -10,7 +10,7 @@ import { CATCH_UP_MS, isBusy } from './findings.ts';
 import { askWord, parseSrvr, parseZxid } from './four-letter-word.ts';
 import { askActivity } from './member-activity.ts';
 import type { MemberState } from './member-state.ts';
-import type { MemberPlace } from './members.ts';
+import type { MemberEndpoint } from './members.ts';
 
 const ASK_MS_MAX = 3000;
 const AGAIN_MS = 250;
@@ -22,13 +22,13 @@ export function followUp(
   const leaderZxid = states.find(({ role }) => role === 'leader')?.zxid ?? 0;
   return Promise.all(
     states.map(async (state) => {
-      const { place, role, zxid } = state;
+      const { endpoint, role, zxid } = state;
       const isLearner = role === 'follower' || role === 'observer';
       // The start of an epoch is not a transaction, so learners need not reach it.
       const isBehind = isLearner && zxid < leaderZxid && counterOf(leaderZxid) > 0;
       const [isLagging, activity] = await Promise.all([
-        isBehind && staysBehind(place, leaderZxid, tls),
-        isBusy(state) ? askActivity(place, tls) : null,
+        isBehind && staysBehind(endpoint, leaderZxid, tls),
+        isBusy(state) ? askActivity(endpoint, tls) : null,
       ]);
       return { ...state, isLagging, activity: activity?.report ?? null };
     }),
@@ -37,7 +37,7 @@ export function followUp(
 
 /** True only if the member still serves without that transaction after `CATCH_UP_MS`. */
 async function staysBehind(
-  { host, port }: MemberPlace,
+  { host, port }: MemberEndpoint,
   zxid: number,
   tls: ConnectionOptions | null,
 ): Promise<boolean> {

@@ -8,7 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { ConnectionOptions } from 'node:tls';
 import type { ActivityReport } from '../peer/view/activity-report.ts';
 import { askWord, parseSrvr } from './four-letter-word.ts';
-import { addressOf, type MemberPlace } from './members.ts';
+import { addressOf, type MemberEndpoint } from './members.ts';
 
 export interface MemberActivity {
   readonly address: string;
@@ -27,12 +27,12 @@ const NOT_ENABLED = 'is not in the whitelist';
 const NOT_SERVING = 'it is not serving clients';
 
 export async function askActivity(
-  place: MemberPlace,
+  endpoint: MemberEndpoint,
   tls: ConnectionOptions | null,
 ): Promise<MemberActivity> {
   const ask = (word: string): Promise<string> =>
-    askWord(place.host, place.port, word, ASK_MS_MAX, tls);
-  const address = addressOf(place);
+    askWord(endpoint.host, endpoint.port, word, ASK_MS_MAX, tls);
+  const address = addressOf(endpoint);
   let role: string | null = null;
   try {
     const answer = await ask('srvr');
@@ -51,7 +51,7 @@ export async function askActivity(
 /** For a member that serves but has no report, measures the request rate with `srvr`. */
 export async function withRate(
   member: MemberActivity,
-  { host, port }: MemberPlace,
+  { host, port }: MemberEndpoint,
   tls: ConnectionOptions | null,
 ): Promise<MemberActivity> {
   if (member.report !== null || member.role === null) return member;

@@ -6,13 +6,13 @@
 import type { ConnectionOptions } from 'node:tls';
 import type { NotableEvent } from '../peer/context/notable-events.ts';
 import { askWord } from './four-letter-word.ts';
-import type { MemberPlace } from './members.ts';
+import type { MemberEndpoint } from './members.ts';
 
 const ASK_MS_MAX = 3000;
 
 /** Returns the events, or why the member reports none. Rejects if it cannot be reached. */
 export async function askEvents(
-  { host, port }: MemberPlace,
+  { host, port }: MemberEndpoint,
   tls: ConnectionOptions | null,
 ): Promise<readonly NotableEvent[] | string> {
   const answer = await askWord(host, port, 'evnt', ASK_MS_MAX, tls);

@@ -5,7 +5,7 @@
 
 import { lookup } from 'node:dns/promises';
 import { formatHostPort } from '@zabra/protocol';
-import type { MemberPlace } from './members.ts';
+import type { MemberEndpoint } from './members.ts';
 
 export interface Marks {
   /** Null if neither `conf` nor the AdminServer reports it. */
@@ -15,7 +15,7 @@ export interface Marks {
 }
 
 export async function askMarks(
-  { host, port }: MemberPlace,
+  { host, port }: MemberEndpoint,
   ask: (word: string) => Promise<string>,
   askAdmin: (command: string) => Promise<Readonly<Record<string, unknown>>>,
 ): Promise<Marks> {

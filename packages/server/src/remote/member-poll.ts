@@ -6,7 +6,7 @@
 import type { ConnectionOptions } from 'node:tls';
 import { askWord, isRefused, parseSrvr, parseZxid } from './four-letter-word.ts';
 import { checkMode, isEnsembleMode } from './member-evidence.ts';
-import { addressOf, hasAddress, type MemberPlace } from './members.ts';
+import { addressOf, hasAddress, type MemberEndpoint } from './members.ts';
 
 /**
  * - `not serving`: the server at its address answers, but does not serve as this member.
@@ -26,7 +26,7 @@ export const PRESENCE_TEXTS: Readonly<Record<Presence, string>> = {
 };
 
 export interface MemberAnswer {
-  readonly place: MemberPlace;
+  readonly endpoint: MemberEndpoint;
   readonly presence: Presence;
   readonly version: string | null;
   /** Null unless the member is serving. */
@@ -55,77 +55,79 @@ export function isSeen(presence: Presence): boolean {
 }
 
 export async function pollMembers(
-  places: readonly MemberPlace[],
+  endpoints: readonly MemberEndpoint[],
   tls: ConnectionOptions | null,
   timeoutMs = ASK_MS_MAX,
 ): Promise<MemberAnswer[]> {
-  const answers = await Promise.all(places.map((place) => poll(place, tls, timeoutMs)));
+  const answers = await Promise.all(endpoints.map((endpoint) => poll(endpoint, tls, timeoutMs)));
   const isEnsemble =
     answers.length > 1 &&
-    answers.some(({ place, role }) => place.sid !== null || isEnsembleMode(role));
+    answers.some(({ endpoint, role }) => endpoint.sid !== null || isEnsembleMode(role));
   // Behind a proxy or NAT, the listed addresses lead elsewhere, and a refusal shows nothing.
   const isListUsable =
-    places.every(({ origin }) => origin !== 'named') &&
-    answers.some(({ place, presence }) => {
-      return place.origin === 'listed' && (presence === 'serving' || presence === 'not serving');
+    endpoints.every(({ origin }) => origin !== 'named') &&
+    answers.some(({ endpoint, presence }) => {
+      return endpoint.origin === 'listed' && (presence === 'serving' || presence === 'not serving');
     });
   return answers.map((answer) => {
-    const { place, presence, role, version } = answer;
+    const { endpoint, presence, role, version } = answer;
     if (presence === 'down' && !isListUsable) return { ...answer, presence: 'unreachable' };
     // Without a configuration, only the mode can show that a server is not a member.
     const verdict = isEnsemble && role !== null ? checkMode(role) : null;
-    return verdict === null ? answer : { ...absent(place, 'not serving', verdict.reason), version };
+    return verdict === null
+      ? answer
+      : { ...absent(endpoint, 'not serving', verdict.reason), version };
   });
 }
 
-function absent(place: MemberPlace, presence: Presence, reason: string): MemberAnswer {
-  return { place, presence, version: null, role: null, zxid: 0, clientCount: null, reason };
+function absent(endpoint: MemberEndpoint, presence: Presence, reason: string): MemberAnswer {
+  return { endpoint, presence, version: null, role: null, zxid: 0, clientCount: null, reason };
 }
 
-function unknown(place: MemberPlace, finding: string, advice = NAME_ALL): MemberAnswer {
-  const lack = place.origin === 'guessed' ? 'its server line has no client port, and ' : '';
-  return absent(place, 'unknown', `${lack}${finding}. ${advice}`);
+function unknown(endpoint: MemberEndpoint, finding: string, advice = NAME_ALL): MemberAnswer {
+  const lack = endpoint.origin === 'guessed' ? 'its server line has no client port, and ' : '';
+  return absent(endpoint, 'unknown', `${lack}${finding}. ${advice}`);
 }
 
 /** Naming addresses is no remedy if the member's own may be a named one that is silent. */
-function silentAtGuess(place: MemberPlace, message: string): MemberAnswer {
-  if (place.isNamed) {
-    return unknown(place, `the named address does not answer (${message})`, CHECK_SERVER);
+function silentAtGuess(endpoint: MemberEndpoint, message: string): MemberAnswer {
+  if (endpoint.isNamed) {
+    return unknown(endpoint, `the named address does not answer (${message})`, CHECK_SERVER);
   }
-  if (place.unmatched === undefined) return unknown(place, message);
-  return unknown(place, message, `${CHECK_SERVER} at ${place.unmatched.join(' and ')}`);
+  if (endpoint.unmatched === undefined) return unknown(endpoint, message);
+  return unknown(endpoint, message, `${CHECK_SERVER} at ${endpoint.unmatched.join(' and ')}`);
 }
 
 async function poll(
-  place: MemberPlace,
+  endpoint: MemberEndpoint,
   tls: ConnectionOptions | null,
   timeoutMs: number,
 ): Promise<MemberAnswer> {
-  if (!hasAddress(place)) return unknown(place, 'it was found at no named address');
-  const isGuess = place.origin === 'guessed';
+  if (!hasAddress(endpoint)) return unknown(endpoint, 'it was found at no named address');
+  const isGuess = endpoint.origin === 'guessed';
   let text: string;
   try {
-    text = await askWord(place.host, place.port, 'srvr', timeoutMs, tls);
+    text = await askWord(endpoint.host, endpoint.port, 'srvr', timeoutMs, tls);
     if (text === '') throw new Error(NO_REPLY);
   } catch (error) {
-    await place.check?.(null);
+    await endpoint.check?.(null);
     const { message } = error as Error;
-    if (isGuess) return silentAtGuess(place, message);
-    return absent(place, isRefused(error as Error) ? 'down' : 'unreachable', message);
+    if (isGuess) return silentAtGuess(endpoint, message);
+    return absent(endpoint, isRefused(error as Error) ? 'down' : 'unreachable', message);
   }
   const { mode, version: fullVersion, zxid, clientCount, ...counts } = parseSrvr(text);
-  const verdict = await place.check?.(mode === null ? null : { mode, ...counts });
+  const verdict = await endpoint.check?.(mode === null ? null : { mode, ...counts });
   const version = fullVersion?.replace(/-[0-9a-f]{40}.*$|,.*$/, '') ?? null;
-  if (mode === null) return { ...absent(place, 'not serving', NO_LEADER), version };
+  if (mode === null) return { ...absent(endpoint, 'not serving', NO_LEADER), version };
   if (verdict?.kind === 'refuted') {
     const answer =
-      verdict.isOther && place.origin !== 'listed'
-        ? unknown(place, `another server answers at ${addressOf(place)}`)
-        : { ...absent(place, 'not serving', verdict.reason), version };
+      verdict.isOther && endpoint.origin !== 'listed'
+        ? unknown(endpoint, `another server answers at ${addressOf(endpoint)}`)
+        : { ...absent(endpoint, 'not serving', verdict.reason), version };
     return { ...answer, refutedMode: mode };
   }
   const doubt = verdict?.kind === 'unproven' ? verdict.reason : undefined;
-  if (isGuess && doubt !== undefined) return { ...unknown(place, doubt), refutedMode: mode };
+  if (isGuess && doubt !== undefined) return { ...unknown(endpoint, doubt), refutedMode: mode };
   const facts = { version, role: mode, zxid: parseZxid(zxid), clientCount, counts, doubt };
-  return { place, presence: 'serving', ...facts, reason: '' };
+  return { endpoint, presence: 'serving', ...facts, reason: '' };
 }

@@ -8,7 +8,7 @@ import { parseEnsembleText } from '../zab/ensemble-text.ts';
 import { evaluate } from './ensemble-health.ts';
 import { locateMembers, withoutWrongGuesses } from './member-search.ts';
 import { askMembers } from './member-state.ts';
-import { addressOf, type ListedPlace, placeOf, placesOf } from './members.ts';
+import { addressOf, type ListedEndpoint, endpointOf, endpointsOf } from './members.ts';
 
 /** Returns the address of a scripted leader, and `count` addresses at which nothing listens. */
 async function addresses(t: TestContext, count: number): Promise<string[]> {
@@ -27,11 +27,11 @@ async function statusOf(lines: readonly string[], server: string, servers: reado
   const text = lines.map((line, index) => `server.${index + 1}=${line}`).join('\n');
   const { config } = parseEnsembleText(text);
   assert.ok(config !== null);
-  const named = placesOf(servers.join());
+  const named = endpointsOf(servers.join());
   const port = named[0]?.port ?? 0;
   const search = { server, config, sidByte: 1, named, port, flags: { auth: [] } };
-  const places = await locateMembers(search);
-  return { rows: places.map(addressOf), ...evaluate(await askMembers(places, null, null)) };
+  const endpoints = await locateMembers(search);
+  return { rows: endpoints.map(addressOf), ...evaluate(await askMembers(endpoints, null, null)) };
 }
 
 const ADVICE = /Name the address/;
@@ -59,14 +59,14 @@ test('a dead address that matches no member gets one line, and is no fault', asy
 
 test('a dead guess is dropped once another member is found through a port forward', async (t) => {
   const [live = '', ...dead] = await addresses(t, 2);
-  const listed = dead.map((address, index): ListedPlace => {
-    return { ...placeOf(address), sid: index + 1, origin: 'guessed' };
+  const listed = dead.map((address, index): ListedEndpoint => {
+    return { ...endpointOf(address), sid: index + 1, origin: 'guessed' };
   });
-  const forward: ListedPlace = { ...placeOf(live), sid: 1, origin: 'named' };
-  const guess = listed[1] as ListedPlace;
+  const forward: ListedEndpoint = { ...endpointOf(live), sid: 1, origin: 'named' };
+  const guess = listed[1] as ListedEndpoint;
   const { config } = parseEnsembleText('server.1=127.0.0.1:1:2\nserver.2=127.0.0.1:3:4');
   assert.ok(config !== null);
-  const kept = (found: readonly ListedPlace[], named: readonly ListedPlace[]) => {
+  const kept = (found: readonly ListedEndpoint[], named: readonly ListedEndpoint[]) => {
     const search = { server: live, config, sidByte: 1, named, port: 0, flags: { auth: [] } };
     return withoutWrongGuesses(listed, found, search);
   };

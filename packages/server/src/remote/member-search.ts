@@ -15,11 +15,11 @@ import { askIdentity, type Reference, sidByteOf, Verdicts } from './member-ident
 import {
   addressOf,
   hasAddress,
-  type ListedPlace,
-  type MemberPlace,
-  placeOf,
-  placeOfMember,
-  placesOf,
+  type ListedEndpoint,
+  type MemberEndpoint,
+  endpointOf,
+  endpointOfMember,
+  endpointsOf,
   withoutWildcards,
 } from './members.ts';
 import { openSession, type SessionFlags, warnOnce, withoutChroot, wordTlsOf } from './session.ts';
@@ -28,7 +28,7 @@ export interface Search extends Reference {
   /** The low byte of the ID of `server`, as the session that read `config` shows it. */
   readonly sidByte: number;
   /** The servers that the user has named. */
-  readonly named: readonly MemberPlace[];
+  readonly named: readonly MemberEndpoint[];
   /** The port to try for a member whose line has no client port. */
   readonly port: number;
   readonly flags: SessionFlags;
@@ -41,10 +41,10 @@ const CONNECT_MS_MAX = 4000;
 export async function findMembers(
   servers: string,
   flags: SessionFlags,
-): Promise<readonly MemberPlace[]> {
+): Promise<readonly MemberEndpoint[]> {
   // Unusable settings are an error of the command, not of a server.
   wordTlsOf(flags);
-  const named = placesOf(servers);
+  const named = endpointsOf(servers);
   try {
     const client = await openSession(withoutChroot(servers), flags, CONNECT_MS_MAX);
     try {
@@ -53,7 +53,7 @@ export async function findMembers(
       const { config, error } = parseEnsembleText(Buffer.from(data ?? []).toString());
       if (config === null) throw new Error(`/zookeeper/config is unreadable: ${error}`);
       const reference = { server: client.server, config };
-      const { port } = named[0] ?? placeOf(client.server);
+      const { port } = named[0] ?? endpointOf(client.server);
       const search = { ...reference, sidByte: sidByteOf(client), named, port, flags };
       return withChecks(await locateMembers(search), reference, flags);
     } finally {
@@ -64,7 +64,7 @@ export async function findMembers(
     if (isZooKeeperError(error) && error.code === 'AUTHFAILED') {
       warnOnce(`${error.message}. Asking only the named servers`);
     }
-    return named.map((place) => ({ ...place, whyUnlisted: (error as Error).message }));
+    return named.map((endpoint) => ({ ...endpoint, whyUnlisted: (error as Error).message }));
   }
 }
 
@@ -72,7 +72,7 @@ export async function findMembers(
 export async function findAddresses(
   servers: string,
   flags: SessionFlags,
-): Promise<readonly MemberPlace[]> {
+): Promise<readonly MemberEndpoint[]> {
   const members = await findMembers(servers, flags);
   const found = members.filter(hasAddress);
   if (found.length < members.length) {
@@ -83,34 +83,38 @@ export async function findAddresses(
 }
 
 /** Returns a place for each member of `search.config`, in order. */
-export async function locateMembers(search: Search): Promise<readonly ListedPlace[]> {
+export async function locateMembers(search: Search): Promise<readonly ListedEndpoint[]> {
   const { config, server, named, port, flags } = search;
   const isSecure = wordTlsOf(flags) !== null;
   const listed = withoutWildcards(config, server).members.map((member) => {
-    return placeOfMember(member, isSecure, port);
+    return endpointOfMember(member, isSecure, port);
   });
-  const countAt = (place: MemberPlace) => listed.filter((one) => isSamePlace(one, place)).length;
-  const aliases = named.filter((place) => countAt(place) !== 1);
+  const countAt = (endpoint: MemberEndpoint) =>
+    listed.filter((one) => isSamePlace(one, endpoint)).length;
+  const aliases = named.filter((endpoint) => countAt(endpoint) !== 1);
   const sidBytes = await Promise.all(
-    aliases.map((place) => {
-      return isSamePlace(place, placeOf(server)) ? search.sidByte : servingAt(place, search);
+    aliases.map((endpoint) => {
+      return isSamePlace(endpoint, endpointOf(server))
+        ? search.sidByte
+        : servingAt(endpoint, search);
     }),
   );
   const found = await Promise.all(
-    listed.map(async (place): Promise<ListedPlace | null> => {
-      const sidByte = place.sid % 256;
+    listed.map(async (endpoint): Promise<ListedEndpoint | null> => {
+      const sidByte = endpoint.sid % 256;
       const alias = aliases[sidBytes.indexOf(sidByte)];
-      const isShared = countAt(place) > 1;
-      if (alias === undefined) return isShared && place.origin === 'guessed' ? null : place;
+      const isShared = countAt(endpoint) > 1;
+      if (alias === undefined) return isShared && endpoint.origin === 'guessed' ? null : endpoint;
       const isThere =
-        place.origin === 'listed' && !isShared
-          ? (await modeAt(place, flags)) !== null
-          : (await servingAt(place, search)) === sidByte;
-      if (isThere) return place;
+        endpoint.origin === 'listed' && !isShared
+          ? (await modeAt(endpoint, flags)) !== null
+          : (await servingAt(endpoint, search)) === sidByte;
+      if (isThere) return endpoint;
       // A load balancer leads to another member each time, so it is the address of none.
       const isOwn = async () => (await sidByteAt(alias, search)) === sidByte;
-      if ((await isOwn()) && (await isOwn())) return { ...alias, sid: place.sid, origin: 'named' };
-      return isShared && place.origin === 'guessed' ? null : place;
+      if ((await isOwn()) && (await isOwn()))
+        return { ...alias, sid: endpoint.sid, origin: 'named' };
+      return isShared && endpoint.origin === 'guessed' ? null : endpoint;
     }),
   );
   const silent = aliases.filter((_, index) => sidBytes[index] === null);
@@ -122,17 +126,18 @@ export async function locateMembers(search: Search): Promise<readonly ListedPlac
  * this ensemble. It then stands only where the user has named it or the member answers there.
  */
 export function withoutWrongGuesses(
-  listed: readonly ListedPlace[],
-  found: readonly (ListedPlace | null)[],
+  listed: readonly ListedEndpoint[],
+  found: readonly (ListedEndpoint | null)[],
   search: Search,
-): Promise<(ListedPlace | null)[]> {
+): Promise<(ListedEndpoint | null)[]> {
   const isWrong = listed.some(({ origin }, index) => {
     return origin === 'guessed' && found[index]?.origin === 'named';
   });
   return Promise.all(
-    found.map(async (place) => {
-      if (!isWrong || place?.origin !== 'guessed' || isAmong(search.named, place)) return place;
-      return (await servingAt(place, search)) === place.sid % 256 ? place : null;
+    found.map(async (endpoint) => {
+      if (!isWrong || endpoint?.origin !== 'guessed' || isAmong(search.named, endpoint))
+        return endpoint;
+      return (await servingAt(endpoint, search)) === endpoint.sid % 256 ? endpoint : null;
     }),
   );
 }
@@ -142,66 +147,66 @@ export function withoutWrongGuesses(
  * that were not found get the `silent` named addresses.
  */
 function withSilent(
-  listed: readonly ListedPlace[],
-  found: readonly (ListedPlace | null)[],
-  silent: readonly MemberPlace[],
-  named: readonly MemberPlace[],
-): readonly ListedPlace[] {
-  const left = silent.filter((place, index) => !isAmong(silent.slice(0, index), place));
-  const places = listed.map((place, index): ListedPlace => {
-    return found[index] ?? { ...place, ...(left.shift() ?? { port: 0 }), sid: place.sid };
+  listed: readonly ListedEndpoint[],
+  found: readonly (ListedEndpoint | null)[],
+  silent: readonly MemberEndpoint[],
+  named: readonly MemberEndpoint[],
+): readonly ListedEndpoint[] {
+  const left = silent.filter((endpoint, index) => !isAmong(silent.slice(0, index), endpoint));
+  const endpoints = listed.map((endpoint, index): ListedEndpoint => {
+    return found[index] ?? { ...endpoint, ...(left.shift() ?? { port: 0 }), sid: endpoint.sid };
   });
-  const unmatched = left.filter((place) => !isAmong(places, place)).map(addressOf);
-  return places.map((place) => ({
-    ...place,
-    ...(place.origin === 'guessed' && isAmong(named, place) ? { isNamed: true } : {}),
+  const unmatched = left.filter((endpoint) => !isAmong(endpoints, endpoint)).map(addressOf);
+  return endpoints.map((endpoint) => ({
+    ...endpoint,
+    ...(endpoint.origin === 'guessed' && isAmong(named, endpoint) ? { isNamed: true } : {}),
     ...(unmatched.length > 0 ? { unmatched } : {}),
   }));
 }
 
-function isAmong(places: readonly MemberPlace[], place: MemberPlace): boolean {
-  return places.some((one) => isSamePlace(one, place));
+function isAmong(endpoints: readonly MemberEndpoint[], endpoint: MemberEndpoint): boolean {
+  return endpoints.some((one) => isSamePlace(one, endpoint));
 }
 
 /** Like `sidByteAt`, but does not wait for a session at an address where no server serves. */
-async function servingAt(place: MemberPlace, search: Search): Promise<number | null> {
-  return (await modeAt(place, search.flags)) === null ? null : sidByteAt(place, search);
+async function servingAt(endpoint: MemberEndpoint, search: Search): Promise<number | null> {
+  return (await modeAt(endpoint, search.flags)) === null ? null : sidByteAt(endpoint, search);
 }
 
-async function sidByteAt(place: MemberPlace, search: Search): Promise<number | null> {
-  const identity = await askIdentity(addressOf(place), search, search.flags, search.cancel);
+async function sidByteAt(endpoint: MemberEndpoint, search: Search): Promise<number | null> {
+  const identity = await askIdentity(addressOf(endpoint), search, search.flags, search.cancel);
   return typeof identity === 'string' ? null : identity.sidByte;
 }
 
 function withChecks(
-  places: readonly ListedPlace[],
+  endpoints: readonly ListedEndpoint[],
   found: Reference,
   flags: SessionFlags,
-): readonly MemberPlace[] {
+): readonly MemberEndpoint[] {
   const verdicts = new Verdicts();
   let reference = found;
-  const verify = async (place: ListedPlace, mode: string): Promise<Verdict> => {
-    const identity = await askIdentity(addressOf(place), reference, flags);
+  const verify = async (endpoint: ListedEndpoint, mode: string): Promise<Verdict> => {
+    const identity = await askIdentity(addressOf(endpoint), reference, flags);
     // The ensemble may have been reconfigured since the discovery.
     if (typeof identity !== 'string' && identity.config.version > reference.config.version) {
       const source = await askIdentity(found.server, reference, flags);
       if (typeof source !== 'string') reference = { ...found, config: source.config };
     }
-    return checkAnswer(place.sid, reference.config, mode, identity);
+    return checkAnswer(endpoint.sid, reference.config, mode, identity);
   };
-  return places.map((place) => ({
-    ...place,
-    check: (sighting) => verdicts.onPoll(place.sid, sighting, (mode) => verify(place, mode)),
+  return endpoints.map((endpoint) => ({
+    ...endpoint,
+    check: (sighting) => verdicts.onPoll(endpoint.sid, sighting, (mode) => verify(endpoint, mode)),
   }));
 }
 
 /** A standalone server restored from an ensemble's backup still has that ensemble's member list. */
 export async function isStandalone(server: string, flags: SessionFlags): Promise<boolean> {
-  return (await modeAt(placeOf(server), flags)) === 'standalone';
+  return (await modeAt(endpointOf(server), flags)) === 'standalone';
 }
 
 /** Null if the server does not answer `srvr`, or is not serving. */
-async function modeAt({ host, port }: MemberPlace, flags: SessionFlags): Promise<string | null> {
+async function modeAt({ host, port }: MemberEndpoint, flags: SessionFlags): Promise<string | null> {
   const answer = askWord(host, port, 'srvr', CONNECT_MS_MAX, wordTlsOf(flags));
   return parseSrvr(await answer.catch(() => '')).mode;
 }

@@ -6,7 +6,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { evaluate } from './ensemble-health.ts';
 import { askMembers, type MemberState } from './member-state.ts';
-import type { MemberPlace } from './members.ts';
+import type { MemberEndpoint } from './members.ts';
 
 interface Script {
   /** `closed`: nothing listens. `mute`: it closes connections. `looking`: it has no leader. */
@@ -17,7 +17,7 @@ interface Script {
   readonly hash?: string;
   /** The server ID that `conf` reports. */
   readonly id?: number;
-  readonly place?: Partial<MemberPlace>;
+  readonly endpoint?: Partial<MemberEndpoint>;
 }
 
 function answerOf({ mode, zxid = 1, mntr, hash, id }: Script, word: string): string {
@@ -40,7 +40,7 @@ async function statesOf(
   hasIds: boolean,
 ): Promise<MemberState[]> {
   const closers: (() => unknown)[] = [];
-  const places = scripts.map(async (one, index): Promise<MemberPlace> => {
+  const endpoints = scripts.map(async (one, index): Promise<MemberEndpoint> => {
     const script = typeof one === 'string' ? { mode: one } : one;
     const server = createServer((socket) => {
       socket.once('data', (word) => socket.end(answerOf(script, String(word))));
@@ -50,9 +50,9 @@ async function statesOf(
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const { port } = server.address() as AddressInfo;
     const listing = hasIds ? ({ sid: index + 1, origin: 'listed' } as const) : { sid: null };
-    return { host: '127.0.0.1', port, ...listing, ...script.place };
+    return { host: '127.0.0.1', port, ...listing, ...script.endpoint };
   });
-  const found = await Promise.all(places);
+  const found = await Promise.all(endpoints);
   for (const close of closers) close();
   return await askMembers(found, null, null);
 }
@@ -97,33 +97,33 @@ const PRESENCES: readonly (readonly [name: string, scripts: (Script | string)[],
     ['refuses like all others', ['closed', 'closed', 'closed'], 'unreachable'],
     [
       'refuses, while another needed a named address',
-      [{ mode: 'leader', place: { origin: 'named' } }, 'follower', 'closed'],
+      [{ mode: 'leader', endpoint: { origin: 'named' } }, 'follower', 'closed'],
       'unreachable',
     ],
     ['leads, but drops connections', ['follower', 'follower', 'mute'], 'unreachable'],
     [
       'refuses at a guessed port',
-      ['leader', 'follower', { mode: 'closed', place: GUESS }],
+      ['leader', 'follower', { mode: 'closed', endpoint: GUESS }],
       'unknown',
     ],
     [
       'has no address',
-      ['leader', 'follower', { mode: 'follower', place: { ...GUESS, port: 0 } }],
+      ['leader', 'follower', { mode: 'follower', endpoint: { ...GUESS, port: 0 } }],
       'unknown',
     ],
     [
       'is another server at a guessed port',
-      ['leader', { mode: 'follower', place: { ...GUESS, check: other } }],
+      ['leader', { mode: 'follower', endpoint: { ...GUESS, check: other } }],
       'unknown',
     ],
     [
       'is unidentified at a guessed port',
-      ['leader', { mode: 'follower', place: { ...GUESS, check: unproven } }],
+      ['leader', { mode: 'follower', endpoint: { ...GUESS, check: unproven } }],
       'unknown',
     ],
     [
       'is another server at its listed port',
-      ['leader', { mode: 'follower', place: { check: other } }],
+      ['leader', { mode: 'follower', endpoint: { check: other } }],
       'not serving',
     ],
   ];
@@ -164,9 +164,11 @@ for (const [name, scripts, faultCount] of UNLISTED) {
 
 for (const host of ['127.0.0.1', 'localhost']) {
   test(`without IDs, a follower that is named again as ${host} is no second voter`, async (t) => {
-    const places = (await statesOf(t, [leading(2), 'follower'], false)).map(({ place }) => place);
-    const again = { ...(places[1] as MemberPlace), host };
-    const { faults } = evaluate(await askMembers([...places, again], null, null));
+    const endpoints = (await statesOf(t, [leading(2), 'follower'], false)).map(
+      ({ endpoint }) => endpoint,
+    );
+    const again = { ...(endpoints[1] as MemberEndpoint), host };
+    const { faults } = evaluate(await askMembers([...endpoints, again], null, null));
     assert.match(faults.join('\n'), /^The state of 1 of 3 voters [^\n]*$/);
   });
 }

@@ -13,7 +13,7 @@ import { isEnsembleMode } from './member-evidence.ts';
 import { askMarks, type Marks } from './member-marks.ts';
 import { ASK_MS_MAX, type MemberAnswer, NO_LEADER, pollMembers } from './member-poll.ts';
 import { accountsOf, type MemberTiming, type MemoryAccount, timingOf } from './member-timing.ts';
-import type { MemberPlace } from './members.ts';
+import type { MemberEndpoint } from './members.ts';
 
 interface Integrity {
   readonly isDamaged: boolean;
@@ -103,30 +103,30 @@ const NOTHING = {
  * have in `recent`, only `srvr` is sent, and the other values are reused.
  */
 export async function askMembers(
-  places: readonly MemberPlace[],
+  endpoints: readonly MemberEndpoint[],
   tls: ConnectionOptions | null,
   adminPort: number | null,
   recent: readonly MemberState[] = [],
 ): Promise<MemberState[]> {
-  const answers = await pollMembers(places, tls);
+  const answers = await pollMembers(endpoints, tls);
   const isUnchanged = answers.every(({ role }, index) => recent[index]?.role === role);
   const states = await Promise.all(
     answers.map(async (answer, index): Promise<MemberState> => {
-      const { place, counts } = answer;
+      const { endpoint, counts } = answer;
       const last = recent[index];
       if (isUnchanged && counts !== undefined && last?.figures !== undefined) {
         return { ...last, ...answer, figures: { ...last.figures, ...counts } };
       }
       // On a shared host, another member's AdminServer might answer.
-      const isAlone = places.filter(({ host }) => isSameHost(host, place.host)).length === 1;
-      const ask: Ask = (word) => askWord(place.host, place.port, word, ASK_MS_MAX, tls);
+      const isAlone = endpoints.filter(({ host }) => isSameHost(host, endpoint.host)).length === 1;
+      const ask: Ask = (word) => askWord(endpoint.host, endpoint.port, word, ASK_MS_MAX, tls);
       const askAdmin: AskAdmin = (command) =>
-        adminAnswer(place, isAlone ? adminPort : null, command);
+        adminAnswer(endpoint, isAlone ? adminPort : null, command);
       if (counts !== undefined) {
         await pause(index * STAGGER_MS);
         const state = { ...answer, ...(await detailsOf(answer, counts, ask, askAdmin)) };
-        if (place.sid !== null || !isEnsembleMode(answer.role)) return state;
-        return { ...state, marks: await askMarks(place, ask, askAdmin) };
+        if (endpoint.sid !== null || !isEnsembleMode(answer.role)) return state;
+        return { ...state, marks: await askMarks(endpoint, ask, askAdmin) };
       }
       if (answer.reason !== NO_LEADER) return { ...answer, ...NOTHING };
       // Only the AdminServer answers while a member does not serve.
@@ -266,7 +266,7 @@ async function digestsOf(ask: Ask, askAdmin: AskAdmin): Promise<Map<string, stri
 
 /** Returns the AdminServer's response, or an empty object if none is available. */
 async function adminAnswer(
-  { host }: MemberPlace,
+  { host }: MemberEndpoint,
   port: number | null,
   command: string,
 ): Promise<Readonly<Record<string, unknown>>> {

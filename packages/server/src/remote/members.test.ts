@@ -3,16 +3,20 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { parseEnsembleText } from '../zab/ensemble-text.ts';
-import { addressOf, hostOf, placesOf, withoutWildcards } from './members.ts';
+import { addressOf, hostOf, endpointsOf, withoutWildcards } from './members.ts';
 
 it('accepts a default port, IPv6, spaces and a chroot', () => {
-  const addresses = placesOf('zk1, zk2:2182,[::1]:2183,[::2],::3/app').map(addressOf);
+  const addresses = endpointsOf('zk1, zk2:2182,[::1]:2183,[::2],::3/app').map(addressOf);
   assert.deepEqual(addresses, ['zk1:2181', 'zk2:2182', '[::1]:2183', '[::2]:2181', '[::3]:2181']);
 });
 
 it('rejects a connect string without a usable address', () => {
   for (const servers of ['', ',', '2181', 'zk1:port', 'zk1:99999', '/app']) {
-    assert.throws(() => placesOf(servers), /Cannot use the address .*expected host:port/, servers);
+    assert.throws(
+      () => endpointsOf(servers),
+      /Cannot use the address .*expected host:port/,
+      servers,
+    );
   }
 });
 

@@ -6,7 +6,7 @@ import type { Verdict } from './member-evidence.ts';
 import type { Sighting } from './member-identity.ts';
 import { withoutChroot } from './session.ts';
 
-export interface MemberPlace {
+export interface MemberEndpoint {
   /** Null if no configuration is available. */
   readonly sid: number | null;
   readonly host: string;
@@ -27,7 +27,7 @@ export interface MemberPlace {
   readonly check?: (sighting: Sighting | null) => Promise<Verdict | null>;
 }
 
-export type ListedPlace = MemberPlace & { readonly sid: number };
+export type ListedEndpoint = MemberEndpoint & { readonly sid: number };
 
 export const PORT_DEFAULT = 2181;
 
@@ -36,7 +36,7 @@ export const PORT_DEFAULT = 2181;
  * Replaces wildcards with the host of `server`, the `host:port` that reported `config`.
  */
 export function withoutWildcards(config: EnsembleConfig, server: string): EnsembleConfig {
-  const { host } = placeOf(server);
+  const { host } = endpointOf(server);
   const members = config.members.map((member) => ({
     ...member,
     addresses: member.addresses.map((one) => (isEveryHost(one.host) ? { ...one, host } : one)),
@@ -45,7 +45,7 @@ export function withoutWildcards(config: EnsembleConfig, server: string): Ensemb
 }
 
 /** `port` applies if its line has no client port of that kind. */
-export function placeOfMember(member: Member, isSecure: boolean, port: number): ListedPlace {
+export function endpointOfMember(member: Member, isSecure: boolean, port: number): ListedEndpoint {
   const at = isSecure ? member.secureClient : member.client;
   const host = at === null || isEveryHost(at.host) ? hostOf(member) : at.host;
   return {
@@ -57,30 +57,30 @@ export function placeOfMember(member: Member, isSecure: boolean, port: number): 
 }
 
 /** The servers of a connect string. */
-export function placesOf(servers: string): readonly MemberPlace[] {
-  const places = withoutChroot(servers).split(',').map(placeOf);
+export function endpointsOf(servers: string): readonly MemberEndpoint[] {
+  const endpoints = withoutChroot(servers).split(',').map(endpointOf);
   // An empty host, a port alone, or a host with an invalid port.
-  if (places.every(({ host }) => /^(?:|[1-9]\d*|[^:]*:[^:]*)$/.test(host))) {
+  if (endpoints.every(({ host }) => /^(?:|[1-9]\d*|[^:]*:[^:]*)$/.test(host))) {
     throw new Error(`Cannot use the address "${servers}": expected host:port, such as zk1:2181`);
   }
-  return places;
+  return endpoints;
 }
 
-export function placeOf(text: string): MemberPlace {
-  const place = parseHostPort(text.trim()) ?? {
+export function endpointOf(text: string): MemberEndpoint {
+  const endpoint = parseHostPort(text.trim()) ?? {
     host: unbracketed(text.trim()),
     port: PORT_DEFAULT,
   };
-  return { sid: null, ...place };
+  return { sid: null, ...endpoint };
 }
 
-export function hasAddress({ sid, port }: MemberPlace): boolean {
+export function hasAddress({ sid, port }: MemberEndpoint): boolean {
   return sid === null || port !== 0;
 }
 
 /** `host:port`, or the key of the member's server line if its address is unknown. */
-export function addressOf(place: MemberPlace): string {
-  return hasAddress(place) ? formatHostPort(place) : `server.${place.sid}`;
+export function addressOf(endpoint: MemberEndpoint): string {
+  return hasAddress(endpoint) ? formatHostPort(endpoint) : `server.${endpoint.sid}`;
 }
 
 export function hostOf({ addresses }: Member): string {

@@ -17,7 +17,7 @@ export const DAMAGE_KINDS = [
 
 export type DamageKind = (typeof DAMAGE_KINDS)[number];
 
-export interface Blow {
+export interface DamageTarget {
   readonly kind: DamageKind;
   /** The byte offset in the file. */
   readonly position: number;
@@ -27,7 +27,7 @@ export interface Blow {
   readonly stray: Uint8Array;
 }
 
-export function damageFile(file: DiskFile, { kind, position, bit, stray }: Blow): void {
+export function damageFile(file: DiskFile, { kind, position, bit, stray }: DamageTarget): void {
   const damage = file.damage ?? new FileDamage();
   file.damage = damage;
   const start = position - (position % SECTOR_BYTES);

@@ -22,7 +22,7 @@ const PASSES_TO_HEAL = 2;
 const RECORD_BYTES = 160;
 const SLOT_BYTES = 4096;
 
-interface Injury {
+interface Damage {
   readonly life: number;
   readonly passCount: number;
   /** The damage hit a file used to detect other damage, so no more may be injected. */
@@ -43,7 +43,7 @@ export class Damager {
   readonly #prng: Prng;
   readonly #trace: Trace;
   readonly #emptyNeedsAllVoters: boolean;
-  readonly #injuries = new Map<SimServer<Peer>, Injury>();
+  readonly #damages = new Map<SimServer<Peer>, Damage>();
 
   constructor(ensemble: SimEnsemble, prng: Prng, trace: Trace, emptyNeedsAllVoters: boolean) {
     this.#emptyNeedsAllVoters = emptyNeedsAllVoters;
@@ -53,19 +53,19 @@ export class Damager {
   }
 
   /** The damaged servers that no scrub has yet confirmed as repaired. */
-  get injuredSids(): number[] {
-    for (const [server, { life, passCount }] of this.#injuries) {
+  get damagedSids(): number[] {
+    for (const [server, { life, passCount }] of this.#damages) {
       const healedAt = server.lifeCount === life ? passCount + PASSES_TO_HEAL : 1;
-      if (passesOf(server) >= healedAt) this.#injuries.delete(server);
+      if (passesOf(server) >= healedAt) this.#damages.delete(server);
     }
-    return [...this.#injuries.keys()].map(({ sid }) => sid);
+    return [...this.#damages.keys()].map(({ sid }) => sid);
   }
 
   /** Half of the victims are stopped first, so that recovery finds the damage before the scrub. */
   inject(server: SimServer<Peer>): void {
-    const injured = [...this.injuredSids, server.sid];
+    const injured = [...this.damagedSids, server.sid];
     const { configurations, durability } = this.#ensemble.checkers;
-    const before = this.#injuries.get(server);
+    const before = this.#damages.get(server);
     if (before?.hitsEvidence === true) return;
     // An empty member must assume that it has lost its volume (ADR 11).
     const isIntact = (sid: number): boolean =>
@@ -90,7 +90,7 @@ export class Damager {
       passCount: passesOf(server),
       hitsEvidence: isEvidence,
     };
-    this.#injuries.set(server, injury);
+    this.#damages.set(server, injury);
     this.count++;
   }
 

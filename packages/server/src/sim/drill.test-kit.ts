@@ -36,7 +36,7 @@ import { SimClock } from './world/sim-clock.ts';
 import { SimNet } from './world/sim-net.ts';
 
 const POLL_US = 10_000;
-const PATIENCE_US = 60_000_000;
+const TIMEOUT_US = 60_000_000;
 const SESSION_TIMEOUT_MS = 2000;
 const FRAME_BYTES_MAX = 1_048_575;
 
@@ -124,7 +124,7 @@ export class Drill {
   }
 
   waitFor(what: string, isSo: () => boolean, everyUs = POLL_US): void {
-    const untilUs = this.clock.nowUs + PATIENCE_US;
+    const untilUs = this.clock.nowUs + TIMEOUT_US;
     while (!isSo()) {
       if (this.clock.nowUs >= untilUs) {
         throw new Error(`Timed out waiting for ${what}:\n${this.state()}`);

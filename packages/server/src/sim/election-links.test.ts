@@ -8,7 +8,7 @@ import { describe, it } from 'node:test';
 import { Drill } from './drill.test-kit.ts';
 import { ELECTION_PORT } from './world/member-config.ts';
 import { HEALTHY_NET, type Plan } from './world/plan.ts';
-import { type Connection, DEAF, type Endpoint } from './world/sim-net.ts';
+import { type Connection, IGNORING_OWNER, type Endpoint } from './world/sim-net.ts';
 
 const SYNC_LIMIT_MS = 10_000;
 const PROBE_MS = 2000;
@@ -26,7 +26,7 @@ function begin(plan: Partial<Plan> = {}): Drill {
 }
 
 function links({ net }: Drill): Connection[] {
-  const isOpen = ({ owner }: Endpoint): boolean => owner !== null && owner !== DEAF;
+  const isOpen = ({ owner }: Endpoint): boolean => owner !== null && owner !== IGNORING_OWNER;
   return [...net.connections].filter(
     ({ dialler, acceptor }) => acceptor.port === ELECTION_PORT && [dialler, acceptor].some(isOpen),
   );

@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CreateMode } from '@zabra/protocol';
 import { createRequest, Drill } from './drill.test-kit.ts';
-import { sayWord } from './operator.ts';
+import { sendWord } from './operator.ts';
 import { QUIET_PLAN } from './quiet-plan.test-kit.ts';
 import { simulate } from './simulation.ts';
 import { CLIENT_PORT } from './world/member-config.ts';
@@ -109,7 +109,7 @@ describe('a client that reconnected with a longer timeout', () => {
       second.submit(createRequest('/mine', 'x', undefined, CreateMode.EPHEMERAL));
       drill.run(1000);
       assert.equal(drill.read(sid, '/mine'), 'x');
-      sayWord(drill.net, drill.server(leader).host, CLIENT_PORT, 'ydld');
+      sendWord(drill.net, drill.server(leader).host, CLIENT_PORT, 'ydld');
       drill.waitFor('another leader', () => ![-1, leader].includes(drill.leader()));
       drill.run(3000);
       assert.equal(drill.read(sid, '/mine'), 'x');

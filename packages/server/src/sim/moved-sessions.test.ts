@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ErrorCode, errorName } from '@zabra/protocol';
 import { createRequest, Drill } from './drill.test-kit.ts';
-import { sayWord } from './operator.ts';
+import { sendWord } from './operator.ts';
 import { CLIENT_PORT } from './world/member-config.ts';
 import type { Plan } from './world/plan.ts';
 
@@ -40,7 +40,7 @@ const MOVES: readonly Move[] = [
 
 function handOver(drill: Drill): void {
   const leader = drill.leader();
-  sayWord(drill.net, drill.server(leader).host, CLIENT_PORT, 'ydld');
+  sendWord(drill.net, drill.server(leader).host, CLIENT_PORT, 'ydld');
   drill.waitFor('another leader', () => ![-1, leader].includes(drill.leader()));
   drill.run(SETTLED_MS);
   drill.settle();

@@ -230,7 +230,7 @@ export const MUTATIONS: readonly Mutation[] = [
     rule: 'A member does not answer client pings during an election',
     file: 'peer/clients/clients.js',
     find: 'this.stats.bytesReceived += end - start;',
-    replace: `if (this.kept.isKeeping && end - start === 12) {
+    replace: `if (this.kept.isBetweenRoles && end - start === 12) {
       connection.bytes.reset();
       connection.awaitsLeader = false;
       return connection.reply(-2, 0, 0);
@@ -241,7 +241,7 @@ export const MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: 'Replies wait until the new leader has committed their transactions',
-    file: 'peer/clients/kept-clients.js',
+    file: 'peer/clients/paused-clients.js',
     find: 'hasClient && !connection.closeAfterFlush',
     replace: 'false',
     property: /./,

@@ -10,7 +10,7 @@
 import type { Prng } from '@zabra/protocol';
 import type { DiskRequest } from '../log/disk.ts';
 import type { Machine } from '../peer/api/machine.ts';
-import { sayWord } from './operator.ts';
+import { sendWord } from './operator.ts';
 import type { SimServer } from './sim-server.ts';
 import type { Trace } from './trace.ts';
 import { CLIENT_PORT, sidOf } from './world/member-config.ts';
@@ -162,7 +162,7 @@ export class Nemesis<M extends Machine> {
     const isYield = this.#prng.chance(1, 2);
     this.#note(wanted, isYield ? 'ydld' : 'rqld');
     for (const { host } of isYield ? this.#servers : [wanted]) {
-      sayWord(this.#net, host, CLIENT_PORT, isYield ? 'ydld' : 'rqld');
+      sendWord(this.#net, host, CLIENT_PORT, isYield ? 'ydld' : 'rqld');
     }
   }
 

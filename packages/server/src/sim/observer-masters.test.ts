@@ -8,7 +8,7 @@ import { describe, it } from 'node:test';
 import { Prng } from '@zabra/protocol';
 import { QUIET_PLAN } from './quiet-plan.test-kit.ts';
 import { simulate } from './simulation.ts';
-import { Stage } from './timing/stage.ts';
+import { TimingEnsemble } from './timing/timing-ensemble.ts';
 import { drawTimingPlan } from './timing/timing-plan.ts';
 import { Trace } from './trace.ts';
 import { MAJORITIES } from './world/hierarchy.ts';
@@ -47,7 +47,7 @@ describe('observers attached to followers', () => {
     }
   });
 
-  for (const [what, inject] of Object.entries<(stage: Stage, sid: number) => void>({
+  for (const [what, inject] of Object.entries<(stage: TimingEnsemble, sid: number) => void>({
     freezes: (stage, sid) => stage.server(sid).pause(60_000_000),
     'loses power': (stage, sid) => stage.server(sid).cutPower(),
     'is cut off': (stage, sid) => stage.separate([sid], stage.sids),
@@ -56,7 +56,7 @@ describe('observers attached to followers', () => {
       const [prng, clock] = [new Prng(1), new SimClock()];
       const members = { voterCount: 3, observerCount: 1, hasObserverMasters: true };
       const plan = { ...drawTimingPlan(prng), ...members, hierarchy: MAJORITIES };
-      const stage = new Stage(plan, prng, clock, new Trace(clock, null));
+      const stage = new TimingEnsemble(plan, prng, clock, new Trace(clock, null));
       stage.openForResidents();
       const masterOf = (): number => {
         const links = [...stage.net.connections].map(({ acceptor }) => acceptor);

@@ -4,10 +4,10 @@
  */
 
 import { utf8Encode } from '@zabra/protocol';
-import { DEAF, type SimNet } from './world/sim-net.ts';
+import { IGNORING_OWNER, type SimNet } from './world/sim-net.ts';
 
 const OPERATOR_HOST = '10.0.2.1';
 
-export function sayWord(net: SimNet, host: string, port: number, word: string): void {
-  net.dial(OPERATOR_HOST, host, port, DEAF).send(utf8Encode(word));
+export function sendWord(net: SimNet, host: string, port: number, word: string): void {
+  net.dial(OPERATOR_HOST, host, port, IGNORING_OWNER).send(utf8Encode(word));
 }

@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import { ErrorCode, Prng } from '@zabra/protocol';
 import { DamageDrill } from './damage-drill.test-kit.ts';
 import { createRequest, setRequest } from './drill.test-kit.ts';
-import { sayWord } from './operator.ts';
+import { sendWord } from './operator.ts';
 import { CLIENT_PORT } from './world/member-config.ts';
 
 const MIB = 2 ** 20;
@@ -396,7 +396,7 @@ describe('a new leader admits no growth while a full follower has yet to report'
         const client = drill.client([successor], ({ code }) => codes.push(code));
         drill.run(500);
         if (change === 'crash') drill.server(old).kill();
-        else sayWord(drill.net, drill.server(successor).host, CLIENT_PORT, 'rqld');
+        else sendWord(drill.net, drill.server(successor).host, CLIENT_PORT, 'rqld');
         for (let count = 0; count < 3000; count++) {
           client.submit(createRequest(`/burst${count}`, 'x'));
           drill.run(1);

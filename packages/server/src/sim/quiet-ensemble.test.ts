@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { DamageDrill } from './damage-drill.test-kit.ts';
-import { sayWord } from './operator.ts';
+import { sendWord } from './operator.ts';
 import { CLIENT_PORT } from './world/member-config.ts';
 
 const PLANS = {
@@ -30,7 +30,7 @@ for (const [kind, plan] of Object.entries(PLANS)) {
     drill.run(QUIET_MS);
     assert.equal(drill.peer(leader).status().lastLoggedZxid, zxid);
     assert.equal(drill.countOf(follower, /Serving clients/), 1);
-    sayWord(drill.net, drill.server(follower).host, CLIENT_PORT, 'rqld');
+    sendWord(drill.net, drill.server(follower).host, CLIENT_PORT, 'rqld');
     drill.run(500);
     assert.equal(drill.leader(), follower);
   });

@@ -248,7 +248,7 @@ describe('G4: a fault during a restore leaves all members with the same data', (
     'the restoring member is cut off': (drill) => drill.isolate(1),
     'all members lose power': cutAllPower,
   };
-  for (const [name, strike] of Object.entries(faults)) {
+  for (const [name, inject] of Object.entries(faults)) {
     it(name, () => {
       const outcomes = new Set<string>();
       for (let delayMs = 0, stepMs = 0, isOver = false; !isOver; delayMs += stepMs) {
@@ -259,7 +259,7 @@ describe('G4: a fault during a restore leaves all members with the same data', (
         isOver = results.length > 0;
         // Most of the time is spent waiting between the terms.
         stepMs = drill.isSettled() ? 60 : 4;
-        strike(drill);
+        inject(drill);
         drill.run(1200);
         const isWritten = drill.write(2, 1, '/after');
         drill.heal();

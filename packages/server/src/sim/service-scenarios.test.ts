@@ -8,9 +8,15 @@ import { describe, it } from 'node:test';
 import { GetACLRequest, ReconfigRequest } from '@zabra/client/session';
 import { ErrorCode } from '@zabra/protocol';
 import { createRequest, Drill, setRequest } from './drill.test-kit.ts';
-import { cutLinks, cutPower, kill, playStruck, type Strike } from './strikes.test-kit.ts';
+import {
+  cutLinks,
+  cutPower,
+  kill,
+  sweepFaults,
+  type InjectedFault,
+} from './fault-sweep.test-kit.ts';
 import { CLIENT_PORT, ELECTION_PORT, hostOf, QUORUM_PORT } from './world/member-config.ts';
-import { DEAF } from './world/sim-net.ts';
+import { IGNORING_OWNER } from './world/sim-net.ts';
 
 const LOAD_US = 3000;
 
@@ -22,7 +28,7 @@ function settled(drill: Drill): void {
 
 describe('the end of a role', () => {
   it('S8: leaves no background writer, so disk and memory end at the same zxid', () => {
-    playStruck({
+    sweepFaults({
       stage: (drill) => {
         settled(drill);
         drill.setSyncTime(1, 30);
@@ -34,7 +40,7 @@ describe('the end of a role', () => {
         drill.run(50);
       },
       at: 1,
-      strikes: {
+      faults: {
         'the leader dies, and then the power of the follower goes': (drill) => {
           drill.server(3).kill();
           drill.run(20);
@@ -62,13 +68,13 @@ describe('the end of a role', () => {
 });
 
 describe('the disk of a member', () => {
-  const fail: Strike = (drill) => {
+  const fail: InjectedFault = (drill) => {
     drill.setSyncsFail(1, true);
     drill.waitFor('its process to end', () => !drill.server(1).isRunning);
   };
 
   it('S11: makes the process exit when it fails, and leaves no gap in the log', () => {
-    playStruck({
+    sweepFaults({
       stage: (drill) => {
         settled(drill);
         drill.load([2, 3], LOAD_US);
@@ -79,7 +85,7 @@ describe('the disk of a member', () => {
         drill.run(50);
       },
       at: 1,
-      strikes: { 'it fails for good, and is exchanged': fail },
+      faults: { 'it fails for good, and is exchanged': fail },
     });
   });
 
@@ -99,11 +105,11 @@ describe('the disk of a member', () => {
 
   it('S12: allows a restart after a power cut at any point of the first election', () => {
     for (const at of [1, 3]) {
-      playStruck({
+      sweepFaults({
         stage: () => undefined,
         begin: (drill) => drill.start(),
         at,
-        strikes: { 'its power goes': cutPower(at), 'it dies': kill(at) },
+        faults: { 'its power goes': cutPower(at), 'it dies': kill(at) },
       });
     }
   });
@@ -111,7 +117,7 @@ describe('the disk of a member', () => {
 
 describe('a member that joins', () => {
   it('S15: under load misses no transaction, regardless of when it joins', () => {
-    playStruck({
+    sweepFaults({
       stage: (drill) => {
         settled(drill);
         drill.server(1).kill();
@@ -121,7 +127,7 @@ describe('a member that joins', () => {
       // Under steady load, server 1 starts at each packet or disk request of the leader in turn.
       begin: (drill) => drill.run(30),
       at: 3,
-      strikes: { 'it comes': (drill) => drill.start(1) },
+      faults: { 'it comes': (drill) => drill.start(1) },
     });
   });
 
@@ -169,7 +175,7 @@ describe('a member that joins', () => {
 describe('the ports of a member', () => {
   it('S17: a member votes for others until it can open its quorum port, and then can lead', () => {
     const drill = new Drill({ voterCount: 3 });
-    drill.net.listen(hostOf(3), QUORUM_PORT, () => DEAF);
+    drill.net.listen(hostOf(3), QUORUM_PORT, () => IGNORING_OWNER);
     drill.start();
     drill.waitFor('a leader', () => drill.leader() === 2);
     drill.settle();
@@ -188,7 +194,7 @@ describe('the ports of a member', () => {
     drill.server(2).kill();
     assert.ok(drill.write(1, 3, '/unknown-to-2'));
     for (const sid of [1, 3]) drill.server(sid).kill();
-    drill.net.listen(hostOf(3), QUORUM_PORT, () => DEAF);
+    drill.net.listen(hostOf(3), QUORUM_PORT, () => IGNORING_OWNER);
     drill.start(2, 3);
     drill.run(10_000);
     assert.equal(drill.leader(), -1);
@@ -203,7 +209,7 @@ describe('the ports of a member', () => {
   it('S17: leadership is not transferred to a member without a quorum port', () => {
     const drill = new Drill({ voterCount: 3 });
     settled(drill);
-    drill.net.listen(hostOf(2), QUORUM_PORT, () => DEAF);
+    drill.net.listen(hostOf(2), QUORUM_PORT, () => IGNORING_OWNER);
     drill.server(3).machine?.stop();
     drill.waitFor('another leader', () => [1, 2].includes(drill.leader()));
     drill.settle();
@@ -242,7 +248,8 @@ describe('the ports of a member', () => {
     ];
     for (const port of [ELECTION_PORT, QUORUM_PORT]) {
       for (const sid of [1, 2, 3]) {
-        for (const said of bad) drill.net.dial('10.0.9.9', hostOf(sid), port, DEAF).send(said);
+        for (const said of bad)
+          drill.net.dial('10.0.9.9', hostOf(sid), port, IGNORING_OWNER).send(said);
       }
     }
     drill.run(3000);
@@ -262,7 +269,7 @@ function observerLine(sid: number): string {
 
 describe('the ensemble', () => {
   it('S21: starts a new epoch before the zxid counter is exhausted', () => {
-    playStruck({
+    sweepFaults({
       plan: { zxidsPerEpoch: 60 },
       stage: (drill) => {
         settled(drill);
@@ -274,7 +281,7 @@ describe('the ensemble', () => {
         drill.endLoads();
       },
       at: 3,
-      strikes: { 'the leader dies': kill(3), 'its links break': cutLinks(3) },
+      faults: { 'the leader dies': kill(3), 'its links break': cutLinks(3) },
       undisturbed: (drill) => {
         assert.ok(drill.countOf(3, /a new epoch begins/) > 0);
         assert.equal(drill.leader(), 3);
@@ -283,7 +290,7 @@ describe('the ensemble', () => {
   });
 
   it('S22: agrees on one durable configuration, even if a member gets it in a snapshot', () => {
-    playStruck({
+    sweepFaults({
       plan: { commitLogCount: 5, changes: CHANGING },
       stage: (drill) => {
         drill.start(1, 2, 3);
@@ -297,7 +304,7 @@ describe('the ensemble', () => {
       },
       begin: (drill) => drill.start(1),
       at: 1,
-      strikes: { 'its power goes': cutPower(1), 'its links break': cutLinks(1) },
+      faults: { 'its power goes': cutPower(1), 'its links break': cutLinks(1) },
       undisturbed: (drill) => {
         assert.equal(drill.countOf(1, /Up to date in epoch \d+ by SNAP/), 1);
       },
@@ -315,7 +322,7 @@ describe('the ensemble', () => {
       { perms: 1, scheme: 'ip', id: `10.0.1.${n}` },
       { perms: 31, scheme: 'world', id: 'anyone' },
     ];
-    playStruck({
+    sweepFaults({
       plan: { commitLogCount: 5 },
       stage: (drill) => {
         settled(drill);
@@ -333,7 +340,7 @@ describe('the ensemble', () => {
         drill.run(100);
       },
       at: 1,
-      strikes: { 'its links break': cutLinks(1) },
+      faults: { 'its links break': cutLinks(1) },
       undisturbed: (drill) => {
         assert.equal(drill.countOf(1, /Up to date in epoch \d+ by SNAP/), 1);
       },

@@ -48,7 +48,7 @@ export function makeMembers(
       (disk, seed, nowMs, wallMs) => {
         const listed = configOf(sid, server.configs, first, present, plan);
         const config = server.configs.isAlone ? { ...listed, ensemble: null } : listed;
-        return new Peer({ config, disk, hashes: simHashes(seed), seed }, nowMs, wallMs);
+        return new Peer({ config, reader: disk, hashes: simHashes(seed), seed }, nowMs, wallMs);
       },
       observer,
     );

@@ -182,7 +182,7 @@ class Simulation {
   /** Waits for repairs, then may make a member diverge, which the others must detect and repair. */
   #awaitRepairs(): SimServer<Peer> | null {
     const ensemble = this.#ensemble;
-    this.#waitFor(REPAIR, () => this.#damager.injuredSids.length === 0 && this.#hasLeader());
+    this.#waitFor(REPAIR, () => this.#damager.damagedSids.length === 0 && this.#hasLeader());
     if (!this.#plan.diverges) return null;
     // A member that lags or restarts may need a snapshot. If it copied a diverged leader, its
     // digest would not be independent. That is a second fault, covered in `divergence.test.ts`.

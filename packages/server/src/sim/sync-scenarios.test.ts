@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Drill } from './drill.test-kit.ts';
-import { cutLinks, cutPower, cutPowerOfAll, kill, playStruck } from './strikes.test-kit.ts';
+import { cutLinks, cutPower, cutPowerOfAll, kill, sweepFaults } from './fault-sweep.test-kit.ts';
 
 /** A short committed log, so that a few writes overflow it. */
 const SHORT_LOG = { commitLogCount: 5 };
@@ -63,14 +63,14 @@ const AT_LEARNER = {
 
 describe('a member with an uncommitted log tail', () => {
   it('S1: truncates it, even though it is both in memory and in the log', () => {
-    playStruck({
+    sweepFaults({
       stage: (drill) => {
         withTail(drill);
         assert.ok(drill.write(1, 3, '/newer'));
       },
       begin: (drill) => drill.heal(),
       at: 3,
-      strikes: {
+      faults: {
         'its process dies': kill(3),
         'its power goes': cutPower(3),
         'its links break': cutLinks(3),
@@ -82,13 +82,13 @@ describe('a member with an uncommitted log tail', () => {
   });
 
   it('S2: leaves no trace of it if it leads and crashes before a quorum has the tail', () => {
-    playStruck({
+    sweepFaults({
       // A snapshot is due all the time.
       plan: { snapCount: 2 },
       stage: withTailOnDisk,
       begin: (drill) => drill.start(1, 3),
       at: 3,
-      strikes: {
+      faults: {
         'it dies for a while': (drill) => {
           drill.server(3).kill();
           drill.start(2);
@@ -104,11 +104,11 @@ describe('a member with an uncommitted log tail', () => {
   });
 
   it('S4: as leader, serves it only after a quorum has it on disk', () => {
-    playStruck({
+    sweepFaults({
       stage: withTailOnDisk,
       begin: (drill) => drill.start(1, 3),
       at: 1,
-      strikes: {
+      faults: {
         'the power of both goes, and the old leader stays away': (drill) => {
           cutPowerOfAll(drill);
           drill.start(1, 2);
@@ -124,18 +124,18 @@ describe('a member that receives a snapshot', () => {
   const behind = (drill: Drill): void => withOneBehind(drill, MORE_THAN_IT_HOLDS);
 
   it('S3: keeps disk and memory consistent if the transfer is interrupted at any point', () => {
-    playStruck({
+    sweepFaults({
       plan: SHORT_LOG,
       stage: behind,
       begin: (drill) => drill.start(1),
       at: 1,
-      strikes: AT_LEARNER,
+      faults: AT_LEARNER,
       undisturbed: isSyncedBy(1, 'SNAP'),
     });
   });
 
   it('S5: receives a point-in-time state despite concurrent writes', () => {
-    playStruck({
+    sweepFaults({
       plan: SHORT_LOG,
       stage: (drill) => {
         behind(drill);
@@ -144,13 +144,13 @@ describe('a member that receives a snapshot', () => {
       },
       begin: (drill) => drill.start(1),
       at: 1,
-      strikes: { 'its power goes': cutPower(1), 'its links break': cutLinks(1) },
+      faults: { 'its power goes': cutPower(1), 'its links break': cutLinks(1) },
       undisturbed: isSyncedBy(1, 'SNAP'),
     });
   });
 
   it('S9: discards its previous history, and uses only the new one as leader', () => {
-    playStruck({
+    sweepFaults({
       plan: SHORT_LOG,
       stage: (drill) => {
         withTail(drill);
@@ -164,7 +164,7 @@ describe('a member that receives a snapshot', () => {
       },
       begin: (drill) => drill.start(2),
       at: 3,
-      strikes: {
+      faults: {
         'its power goes': cutPower(3),
         'it dies': kill(3),
         'its links break': cutLinks(3),
@@ -178,14 +178,14 @@ describe('a member that receives a DIFF', () => {
   const behind = (drill: Drill): void => withOneBehind(drill, 4);
 
   it('S6: under load counts toward the quorum, and its leader does not step down', () => {
-    playStruck({
+    sweepFaults({
       stage: (drill) => {
         behind(drill);
         drill.load([2, 3], 1000);
       },
       begin: (drill) => drill.start(1),
       at: 1,
-      strikes: { 'its links break': cutLinks(1) },
+      faults: { 'its links break': cutLinks(1) },
       undisturbed: (drill) => {
         isSyncedBy(1, 'DIFF')(drill);
         assert.equal(drill.countOf(3, /Leaving LEADING/), 0);
@@ -194,7 +194,7 @@ describe('a member that receives a DIFF', () => {
   });
 
   it('S7: on a slow disk also receives the transactions committed during the sync', () => {
-    playStruck({
+    sweepFaults({
       stage: (drill) => {
         behind(drill);
         drill.setSyncTime(1, 20);
@@ -202,17 +202,17 @@ describe('a member that receives a DIFF', () => {
       },
       begin: (drill) => drill.start(1),
       at: 1,
-      strikes: { 'its power goes': cutPower(1), 'its leader dies': kill(3) },
+      faults: { 'its power goes': cutPower(1), 'its leader dies': kill(3) },
       undisturbed: isSyncedBy(1, 'DIFF'),
     });
   });
 
   it('S10: updates its current epoch only once the history of that epoch is durable', () => {
-    playStruck({
+    sweepFaults({
       stage: behind,
       begin: (drill) => drill.start(1),
       at: 1,
-      strikes: {
+      faults: {
         'its power and that of the leader go, and it votes with the third': (drill) => {
           cutPowerOfAll(drill);
           drill.start(1, 2);
@@ -224,7 +224,7 @@ describe('a member that receives a DIFF', () => {
   });
 
   it('S14: later sends the received transactions to another member without a gap', () => {
-    playStruck({
+    sweepFaults({
       stage: (drill) => {
         settled(drill);
         drill.server(2).kill();
@@ -237,7 +237,7 @@ describe('a member that receives a DIFF', () => {
       },
       begin: (drill) => drill.start(1),
       at: 2,
-      strikes: { 'the other loses its power': cutPower(1), 'its links break': cutLinks(2) },
+      faults: { 'the other loses its power': cutPower(1), 'its links break': cutLinks(2) },
       undisturbed: (drill) => {
         isSyncedBy(1, 'DIFF')(drill);
         assert.equal(drill.leader(), 2);
@@ -256,7 +256,7 @@ describe('a member that receives a DIFF from the log files', () => {
   };
 
   it('receives it without a gap, despite concurrent writes and interruptions', () => {
-    playStruck({
+    sweepFaults({
       plan: LOG_FILES,
       stage: (drill) => {
         behind(drill);
@@ -264,13 +264,13 @@ describe('a member that receives a DIFF from the log files', () => {
       },
       begin: (drill) => drill.start(1),
       at: 1,
-      strikes: AT_LEARNER,
+      faults: AT_LEARNER,
       undisturbed: isFromLog,
     });
   });
 
   it('receives it from many files, while snapshots are taken and old files are purged', () => {
-    playStruck({
+    sweepFaults({
       plan: { ...LOG_FILES, snapCount: 4, autopurgeIntervalMs: 20, preAllocBytes: 4096 },
       stage: behind,
       begin: (drill) => {
@@ -278,7 +278,7 @@ describe('a member that receives a DIFF from the log files', () => {
         drill.load([2, 3], 1000);
       },
       at: 3,
-      strikes: { 'its power goes': cutPower(1), 'its links break': cutLinks(1) },
+      faults: { 'its power goes': cutPower(1), 'its links break': cutLinks(1) },
     });
   });
 

@@ -20,7 +20,7 @@ export interface ServerAddress {
   readonly port: number;
 }
 
-interface Seat {
+interface ClientSlot {
   readonly host: string;
   client: SimClient | null;
   operations: Operations;
@@ -46,7 +46,7 @@ export class Workload {
   readonly #servers: readonly ServerAddress[];
   readonly #sessions: Sessions;
   readonly #trace: Trace;
-  readonly #seats: Seat[];
+  readonly #slots: ClientSlot[];
   #isAsking = true;
   #operationsPerSecond: number;
 
@@ -63,7 +63,7 @@ export class Workload {
     this.#sessions = sessions;
     this.#trace = trace;
     this.#operationsPerSecond = options.operationsPerSecond;
-    this.#seats = Array.from({ length: options.clientCount }, (_, index) => ({
+    this.#slots = Array.from({ length: options.clientCount }, (_, index) => ({
       host: `10.0.1.${index + 1}`,
       client: null,
       operations: new Operations(world.prng.fork(), options),
@@ -74,7 +74,7 @@ export class Workload {
 
   /** Clients that have a process, with or without a session. */
   get clients(): SimClient[] {
-    return this.#seats.flatMap(({ client }) => (client === null ? [] : [client]));
+    return this.#slots.flatMap(({ client }) => (client === null ? [] : [client]));
   }
 
   /** The clients' sessions, in the key format of the checkers. */
@@ -85,7 +85,7 @@ export class Workload {
   /** No request is in flight, and every client has a session and a connection. */
   get isAnswered(): boolean {
     const { clients } = this;
-    const isComplete = clients.length === this.#seats.length;
+    const isComplete = clients.length === this.#slots.length;
     return (
       isComplete &&
       this.inFlightCount === 0 &&
@@ -95,13 +95,13 @@ export class Workload {
 
   /** The number of requests that are neither answered nor abandoned. */
   get inFlightCount(): number {
-    return this.#seats.reduce((sum, seat) => sum + seat.inFlightCount, 0);
+    return this.#slots.reduce((sum, slot) => sum + slot.inFlightCount, 0);
   }
 
   start(): void {
-    for (const seat of this.#seats) {
-      this.#enterLater(seat);
-      this.#askLater(seat);
+    for (const slot of this.#slots) {
+      this.#enterLater(slot);
+      this.#askLater(slot);
     }
   }
 
@@ -110,11 +110,11 @@ export class Workload {
     this.#isAsking = false;
   }
 
-  #enterLater(seat: Seat): void {
-    this.#world.clock.after(this.#world.prng.below(RESTART_US_MAX), () => this.#enter(seat));
+  #enterLater(slot: ClientSlot): void {
+    this.#world.clock.after(this.#world.prng.below(RESTART_US_MAX), () => this.#enter(slot));
   }
 
-  #enter(seat: Seat): void {
+  #enter(slot: ClientSlot): void {
     const id = ++this.counts.sessionCount;
     const { readOnlyOneIn } = this.#options;
     const options = {
@@ -129,15 +129,15 @@ export class Workload {
     };
     const client = new SimClient(
       id,
-      seat.host,
+      slot.host,
       this.#world,
       options,
-      this.#observer(seat),
+      this.#observer(slot),
       this.age,
     );
-    seat.client = client;
-    seat.isLeaving = false;
-    seat.inFlightCount = 0;
+    slot.client = client;
+    slot.isLeaving = false;
+    slot.inFlightCount = 0;
     this.#sessions.add(client);
     client.start();
   }
@@ -147,54 +147,54 @@ export class Workload {
     this.#operationsPerSecond = Math.min(this.#operationsPerSecond, operationsPerSecond);
   }
 
-  #askLater(seat: Seat): void {
+  #askLater(slot: ClientSlot): void {
     const { clientCount } = this.#options;
     const meanUs = Math.floor((1_000_000 * clientCount) / this.#operationsPerSecond);
     const gapUs = this.#world.prng.below(2 * meanUs) + 1;
     this.#world.clock.after(gapUs, () => {
       if (!this.#isAsking) return;
-      this.#ask(seat);
-      this.#askLater(seat);
+      this.#ask(slot);
+      this.#askLater(slot);
     });
   }
 
-  #ask(seat: Seat): void {
-    const { client } = seat;
-    if (client === null || seat.isLeaving) return;
+  #ask(slot: ClientSlot): void {
+    const { client } = slot;
+    if (client === null || slot.isLeaving) return;
     const { outstandingMax, sessionEndOneIn } = this.#options;
     const most = client.machine.isEstablished ? outstandingMax : QUEUED_MAX;
-    if (seat.inFlightCount >= most) return;
+    if (slot.inFlightCount >= most) return;
     if (sessionEndOneIn > 0 && this.#world.prng.chance(1, sessionEndOneIn)) {
-      this.#leave(seat, client);
+      this.#leave(slot, client);
       return;
     }
-    seat.inFlightCount++;
+    slot.inFlightCount++;
     const change = this.changes?.takeDue(this.#world.clock.nowUs) ?? null;
-    client.submit(change ?? seat.operations.next());
+    client.submit(change ?? slot.operations.next());
   }
 
-  #leave(seat: Seat, client: SimClient): void {
+  #leave(slot: ClientSlot, client: SimClient): void {
     if (this.#world.prng.chance(1, 2)) {
-      seat.isLeaving = true;
+      slot.isLeaving = true;
       client.close();
       return;
     }
     this.#trace.note(`client ${client.id}`, 'crash');
     client.crash(this.#world.prng.chance(1, 2));
     this.#sessions.onOver(client);
-    seat.client = null;
-    this.#enterLater(seat);
+    slot.client = null;
+    this.#enterLater(slot);
   }
 
-  #observer(seat: Seat): ClientObserver {
+  #observer(slot: ClientSlot): ClientObserver {
     const sessions = this.#sessions;
     return {
       onSubmitted: (client, request) => sessions.onSubmitted(client, request),
       onReply: (client, request) => {
-        seat.inFlightCount--;
+        slot.inFlightCount--;
         this.#trace.note(`client ${client.id}`, 'reply', request.xid, request.code, request.zxid);
         sessions.onReply(client, request);
-        seat.operations.onReply(request);
+        slot.operations.onReply(request);
       },
       onEvent: (client, event, watchers) => {
         this.counts.eventCount++;
@@ -208,8 +208,8 @@ export class Workload {
         if (!isOver(state)) return;
         if (state === 'EXPIRED') this.counts.expiredCount++;
         sessions.onOver(client);
-        seat.client = null;
-        this.#enterLater(seat);
+        slot.client = null;
+        this.#enterLater(slot);
       },
     };
   }

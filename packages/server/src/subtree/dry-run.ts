@@ -6,18 +6,18 @@ import type { Change, TreeTarget } from './tree-writer.ts';
 const VERBS = { create: 'create', setData: 'write', delete: 'delete' } as const;
 
 export class DryRun implements TreeTarget {
-  readonly #say: (line: string) => void;
+  readonly #print: (line: string) => void;
 
-  constructor(say: (line: string) => void) {
-    this.#say = say;
+  constructor(print: (line: string) => void) {
+    this.#print = print;
   }
 
   write({ op, path }: Change): Promise<void> {
-    return this.#tell(VERBS[op], path);
+    return this.#report(VERBS[op], path);
   }
 
   setAcl(path: string, _acl: readonly Acl[]): Promise<void> {
-    return this.#tell('set the ACL of', path);
+    return this.#report('set the ACL of', path);
   }
 
   checkAcl(): Promise<void> {
@@ -29,15 +29,15 @@ export class DryRun implements TreeTarget {
   }
 
   raiseCounter(path: string, count: number): Promise<void> {
-    return this.#tell(`add ${count} to the sequence counter of`, path);
+    return this.#report(`add ${count} to the sequence counter of`, path);
   }
 
   end(): Promise<void> {
     return Promise.resolve();
   }
 
-  #tell(what: string, path: string): Promise<void> {
-    this.#say(`Would ${what} ${path}`);
+  #report(what: string, path: string): Promise<void> {
+    this.#print(`Would ${what} ${path}`);
     return Promise.resolve();
   }
 }

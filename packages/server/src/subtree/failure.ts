@@ -9,7 +9,7 @@ export function hasCode(error: unknown, code: string): boolean {
 }
 
 /** Rethrows the error with advice added. */
-export function sayClearly(error: unknown): never {
+export function rethrowWithAdvice(error: unknown): never {
   if (!isZooKeeperError(error)) throw error;
   const message = error.message.replace(IN_MULTI, 'C');
   const remedy = error.code === 'NOAUTH' ? '. Authenticate with --auth digest:USER:PASSWORD' : '';

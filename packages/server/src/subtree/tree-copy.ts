@@ -72,7 +72,7 @@ export interface Copied {
   readonly failures: string[];
 }
 
-interface Place {
+interface ZnodePair {
   readonly path: string;
   /** Null if the target znode is to be deleted. */
   readonly from: Znode | null;
@@ -94,7 +94,7 @@ const SET_DATA_OVERHEAD_BYTES = 20;
 
 export class TreeCopy {
   readonly #options: CopyOptions;
-  readonly #above = new Ancestors<Place>();
+  readonly #above = new Ancestors<ZnodePair>();
   readonly #counts: Copied = {
     createdCount: 0,
     changedCount: 0,
@@ -117,7 +117,7 @@ export class TreeCopy {
       return isMirror ? everyChild(visit) : (source?.children ?? []);
     };
     for await (const { path, found } of walk([from, to], children, progress.signal, syncSource)) {
-      for (const place of this.#above.left(path)) await this.#leave(place);
+      for (const pair of this.#above.left(path)) await this.#leave(pair);
       const [source = null, present = null] = found;
       if (path === '' && lasting(source) === null) {
         throw new Error(`Cannot copy "${from.root}": it does not exist, or is ephemeral`);
@@ -130,7 +130,7 @@ export class TreeCopy {
       await this.#visit(path, source, present);
       progress.onZnode(source?.data?.length ?? 0);
     }
-    for (const place of this.#above.left(null)) await this.#leave(place);
+    for (const pair of this.#above.left(null)) await this.#leave(pair);
     await target.end();
     return this.#counts;
   }
@@ -243,12 +243,12 @@ export class TreeCopy {
   }
 
   /** Called when all descendants have been written. */
-  async #leave(place: Place): Promise<void> {
-    const { path, from, to, isHeldBack, createdBelow } = place;
+  async #leave(pair: ZnodePair): Promise<void> {
+    const { path, from, to, isHeldBack, createdBelow } = pair;
     const { target } = this.#options;
     const at = this.#at(path);
     if (from === null) {
-      await this.#delete(at, place);
+      await this.#delete(at, pair);
       return;
     }
     await this.#raiseCounter(at, from.counter - (to?.counter ?? 0) - createdBelow);
@@ -277,7 +277,7 @@ export class TreeCopy {
     await target.end();
   }
 
-  async #delete(path: string, { to, hasEphemeralBelow }: Place): Promise<void> {
+  async #delete(path: string, { to, hasEphemeralBelow }: ZnodePair): Promise<void> {
     if (hasEphemeralBelow) {
       this.#counts.kept.push(path);
       this.#keepParent();

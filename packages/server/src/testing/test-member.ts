@@ -52,7 +52,7 @@ export class TestMember {
       onDone: (token, error) => this.#loop.onDisk(token, error),
     });
     const seed = randomInt(SEED_MAX);
-    const parts = { config, disk: this.#disk.reader, hashes: nodeHashes, seed };
+    const parts = { config, reader: this.#disk.reader, hashes: nodeHashes, seed };
     this.#peer = new ObservedPeer(parts, clock.nowMs(), clock.wallMs());
     const preface = this.#preface;
     const prefaces = { election: preface, quorum: preface, observerMaster: preface };

@@ -32,7 +32,7 @@ export interface CompactionParts {
 
 export class Compaction {
   /** Bytes in free blocks that this pass cannot release. */
-  readonly keptBytes: number;
+  readonly unreleasableBytes: number;
   readonly #parts: CompactionParts;
   #part: number;
   /** The bytes that this pass may still allocate for smaller records. */
@@ -42,7 +42,7 @@ export class Compaction {
     this.#parts = parts;
     const { slabs, surplusBytes } = parts.records;
     const drainingBytes = slabs.beginDraining();
-    this.keptBytes = slabs.freeBytes - drainingBytes;
+    this.unreleasableBytes = slabs.freeBytes - drainingBytes;
     this.#resizeBytes = slabs.bytes * RESIZED_PART;
     this.#part = drainingBytes + surplusBytes > 0 ? 0 : PATH_INDEX_PARTS;
   }

@@ -16,7 +16,7 @@ const STEP_COUNT = 4096;
 
 export class WatchCompaction {
   /** Bytes in free blocks that this pass cannot release. */
-  readonly keptBytes: number;
+  readonly unreleasableBytes: number;
   readonly #records: WatchRecords;
   readonly #watchers: readonly (WatcherEntry | null)[];
   #part: number;
@@ -26,7 +26,7 @@ export class WatchCompaction {
     this.#records = records;
     this.#watchers = watchers;
     const drainingBytes = records.slabs.beginDraining();
-    this.keptBytes = records.slabs.freeBytes - drainingBytes;
+    this.unreleasableBytes = records.slabs.freeBytes - drainingBytes;
     this.#part = drainingBytes > 0 ? 0 : PATH_INDEX_PARTS;
   }
 

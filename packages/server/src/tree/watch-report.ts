@@ -15,7 +15,7 @@ export interface WatcherEntry {
   readonly slot: number;
   readonly edges: WatcherEdges;
   /** The sequence number of the last trigger that notified the watcher. */
-  toldBy: number;
+  notifiedBy: number;
 }
 
 /** One part of the watch table. */

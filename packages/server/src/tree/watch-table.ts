@@ -47,7 +47,7 @@ export class WatchTable {
    */
   readonly #recursiveLengths = new Set<number>();
   #firing = 0;
-  #told: number[] = [];
+  #notified: number[] = [];
 
   constructor(hash: PathHash = PLAIN_PATH_HASH) {
     this.#records = new WatchRecords(hash);
@@ -169,10 +169,10 @@ export class WatchTable {
     if (this.#countAt(ref, meetsAbove ? length : 0, watchesMax) > watchesMax) return false;
     this.#firing++;
     if (ref !== 0) this.#fire(ref, tableModesOf(type), standardModesOf(type));
-    if (meetsAbove) this.#tellAbove(bytes, length);
-    const told = this.#told;
+    if (meetsAbove) this.#notifyAncestors(bytes, length);
+    const told = this.#notified;
     if (told.length === 0) return true;
-    this.#told = [];
+    this.#notified = [];
     for (const watcherId of told) visit(watcherId);
     return true;
   }
@@ -199,19 +199,19 @@ export class WatchTable {
   fireFor(watcherId: number, type: number, { ref, above }: WatchSite): boolean {
     const edges = this.#entries.get(watcherId)?.edges;
     if (edges === undefined) return false;
-    let isTold = false;
+    let isNotified = false;
     const edge = ref === 0 ? 0 : edges.find(ref);
     if (edge !== 0) {
       const modes = this.#records.modes(edge);
       const left = modes & ~standardModesOf(type);
-      isTold = (modes & tableModesOf(type)) !== 0;
+      isNotified = (modes & tableModesOf(type)) !== 0;
       if (left !== modes) this.#setModes(edge, left);
     }
-    for (let index = 0; index < above.length && !isTold; index++) {
+    for (let index = 0; index < above.length && !isNotified; index++) {
       const upper = edges.find(above[index] as number);
-      isTold = upper !== 0 && (this.#records.modes(upper) & WatchMode.RECURSIVE) !== 0;
+      isNotified = upper !== 0 && (this.#records.modes(upper) & WatchMode.RECURSIVE) !== 0;
     }
-    return isTold;
+    return isNotified;
   }
 
   /** Returns the number of paths that the watcher watches. */
@@ -272,7 +272,7 @@ export class WatchTable {
       const next = records.nextEdge(edge);
       const modes = records.modes(edge);
       if ((modes & tableModes) !== 0) {
-        this.#tell(edge);
+        this.#notify(edge);
         if ((modes & standard) !== 0) this.#setModes(edge, modes & ~standard, false);
       }
       edge = next;
@@ -281,13 +281,13 @@ export class WatchTable {
   }
 
   /** Fires the recursive watches on the ancestors of the encoded path. */
-  #tellAbove(bytes: Uint8Array, pathBytes: number): void {
+  #notifyAncestors(bytes: Uint8Array, pathBytes: number): void {
     const records = this.#records;
     for (let end = this.#endAbove(pathBytes); end > 0; end = this.#endAbove(end)) {
       const above = records.find(bytes, 0, end);
       if (above === 0) continue;
       for (let edge = records.firstEdge(above); edge !== 0; edge = records.nextEdge(edge)) {
-        if ((records.modes(edge) & WatchMode.RECURSIVE) !== 0) this.#tell(edge);
+        if ((records.modes(edge) & WatchMode.RECURSIVE) !== 0) this.#notify(edge);
       }
     }
   }
@@ -330,11 +330,11 @@ export class WatchTable {
     return count;
   }
 
-  #tell(edge: number): void {
+  #notify(edge: number): void {
     const entry = this.#slots[this.#records.slot(edge)] as WatcherEntry;
-    if (entry.toldBy === this.#firing) return;
-    entry.toldBy = this.#firing;
-    this.#told.push(entry.id);
+    if (entry.notifiedBy === this.#firing) return;
+    entry.notifiedBy = this.#firing;
+    this.#notified.push(entry.id);
   }
 
   /** Removes the edge if no mode is left, and the path with its last edge if `dropsPath` is set. */
@@ -367,7 +367,7 @@ export class WatchTable {
 
   #addEntry(id: number): WatcherEntry {
     const slot = this.#freeSlots.pop() ?? this.#slots.length;
-    const entry = { id, slot, edges: new WatcherEdges(this.#records, id), toldBy: 0 };
+    const entry = { id, slot, edges: new WatcherEdges(this.#records, id), notifiedBy: 0 };
     this.#slots[slot] = entry;
     this.#entries.set(id, entry);
     return entry;

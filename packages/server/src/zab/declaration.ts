@@ -17,7 +17,7 @@
  *    ID of the sender's log, and votes carry the zxid of its first client write
  *    (`other-histories.ts`). DIFF and TRUNC identify the last shared transaction
  *    (`match-point.ts`).
- * 5. Comparison of tree digests between servers (`testimony.ts`). Also, votes report a suspected
+ * 5. Comparison of tree digests between servers (`report.ts`). Also, votes report a suspected
  *    gap in the sender's transaction log (`peer/member/candidacy.ts`).
  * 6. Reports of low memory or disk space, in the packets HEADROOM and REFUSALS.
  * 7. Clients of a learner stay connected during an election (`move-record.ts`).
@@ -49,7 +49,7 @@ export const Since = {
   HAND_OVER: 2,
   PENDING_CONFIG: 3,
   KEPT_SESSIONS: 3,
-  TOLD_HISTORY: 4,
+  REPORTED_HISTORY: 4,
   MATCH_POINT: 4,
   DIGEST_CHECK: 5,
   HEADROOM: 6,

@@ -7,7 +7,7 @@
  *
  * Between members that support leases, the packets have these fields too:
  *
- *   leader's PING    = long confirmedMs, int unheardMs, int patienceMs
+ *   leader's PING    = long confirmedMs, int unheardMs, int suspectAfterMs
  *   learner's report = list of active sessions, long sentMs, int behindMs
  *
  * A learner that stops in order says so with a `behindMs` of -1 (ADR 56).
@@ -31,7 +31,7 @@ export interface Beat {
   /** For how long the leader's PINGs have gone unanswered. */
   readonly unheardMs: number;
   /** For how long the leader may be silent before it is suspected. */
-  readonly patienceMs: number;
+  readonly suspectAfterMs: number;
 }
 
 /** What a learner tells its leader. */
@@ -54,19 +54,19 @@ export function decodeStamp({ auth }: Packet): number {
   return Number.isSafeInteger(stamp) ? stamp : 0;
 }
 
-export function encodeBeat({ confirmedMs, unheardMs, patienceMs }: Beat): Uint8Array {
+export function encodeBeat({ confirmedMs, unheardMs, suspectAfterMs }: Beat): Uint8Array {
   const w = new JuteWriter(BEAT_BYTES);
   // No session is older than its server's clock, so 0 grants nothing.
   w.number(Math.max(0, Math.floor(confirmedMs)));
   w.int(unheardMs);
-  w.int(patienceMs);
+  w.int(suspectAfterMs);
   return w.toBytes();
 }
 
 /** Returns null for a PING that is too short. */
 export function decodeBeat(packet: Packet): Beat | null {
   const r = readData(new JuteReader(), packet);
-  const beat = { confirmedMs: r.number(), unheardMs: r.int(), patienceMs: r.int() };
+  const beat = { confirmedMs: r.number(), unheardMs: r.int(), suspectAfterMs: r.int() };
   return r.failed ? null : beat;
 }
 

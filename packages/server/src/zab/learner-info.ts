@@ -60,7 +60,7 @@ export function encodeLeaderInfo(zabraVersion: number = ZABRA_VERSION, historyId
   const w = new JuteWriter(16);
   writeLeaderInfoData(w, LEARNER_PROTOCOL_VERSION);
   declare(w, zabraVersion);
-  if (zabraVersion >= Since.TOLD_HISTORY) w.number(historyId);
+  if (zabraVersion >= Since.REPORTED_HISTORY) w.number(historyId);
   return w.toBytes();
 }
 
@@ -68,7 +68,7 @@ export function decodeLeaderInfo(packet: Packet): LeaderDeclaration {
   const r = readData(new JuteReader(), packet);
   readLeaderInfoData(r);
   const version = r.failed ? -1 : readDeclaration(r);
-  return { version, historyId: version >= Since.TOLD_HISTORY ? r.number() : 0 };
+  return { version, historyId: version >= Since.REPORTED_HISTORY ? r.number() : 0 };
 }
 
 /**

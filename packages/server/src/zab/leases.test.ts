@@ -107,7 +107,7 @@ function following(detectionMs = DETECTION_MS): LearnerFixture {
 }
 
 function ping(fixture: LearnerFixture, beat: Partial<Parameters<typeof encodeBeat>[0]>): void {
-  const whole = { confirmedMs: 0, unheardMs: 0, patienceMs: DETECTION_MS, ...beat };
+  const whole = { confirmedMs: 0, unheardMs: 0, suspectAfterMs: DETECTION_MS, ...beat };
   fixture.hear(PacketType.PING, makeZxid(2, 0), encodeBeat(whole));
 }
 
@@ -141,10 +141,10 @@ describe('a learner', () => {
       [DETECTION_MS, SYNC_LIMIT_MS, SYNC_LIMIT_MS],
       [0, DETECTION_MS, Number.POSITIVE_INFINITY],
     ] as const;
-    for (const [ownMs, patienceMs, wantedMs] of rows) {
+    for (const [ownMs, suspectAfterMs, wantedMs] of rows) {
       const fixture = following(ownMs);
-      ping(fixture, { patienceMs });
-      assert.equal(fixture.learner.watch.patienceMs, wantedMs);
+      ping(fixture, { suspectAfterMs });
+      assert.equal(fixture.learner.watch.suspectAfterMs, wantedMs);
     }
   });
 

@@ -3,7 +3,7 @@
  * pauses: those that it announces before a long operation, and those that it notices afterwards.
  */
 
-import { CLOCK_RATIO } from './hearing.ts';
+import { CLOCK_RATIO } from './learner-lease.ts';
 import { Starvation } from './starvation.ts';
 
 /** The longest interval between turns that does not count as lag, in ms. */

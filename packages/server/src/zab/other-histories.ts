@@ -12,7 +12,7 @@ import { epochOf, ServerState, SID_NONE, ZXID_NONE } from '@zabra/protocol';
 import { supersedes } from './history-id.ts';
 import type { Vote } from './vote.ts';
 
-export interface ToldHistory {
+export interface ReportedHistory {
   /** The id assigned when the history began; 0 if unknown. */
   readonly id: number;
   /** The zxid of the oldest client write; 0 if there is none, `SINCE_NEVER` without any history. */
@@ -23,7 +23,7 @@ export const SINCE_NEVER = ZXID_NONE;
 
 export class OtherHistories {
   /** The reported histories, by sid. */
-  readonly #told = new Map<number, ToldHistory>();
+  readonly #reported = new Map<number, ReportedHistory>();
   /** The history id of each member heard from in this election; 0 if it has none. */
   readonly #ids = new Map<number, number>();
 
@@ -37,44 +37,44 @@ export class OtherHistories {
    * vote for itself gives partial information. Returns true if the vote reveals data that was not
    * known before.
    */
-  onVote(sid: number, vote: Vote, told: ToldHistory | null): boolean {
+  onVote(sid: number, vote: Vote, told: ReportedHistory | null): boolean {
     this.#ids.set(sid, told?.id ?? 0);
     const history = told ?? historyOfVote(sid, vote);
-    const before = this.#told.get(sid);
+    const before = this.#reported.get(sid);
     // A member that was empty has been synchronized since.
     if (before?.since === SINCE_NEVER && history === null && showsOwnHistory(sid, vote)) {
-      this.#told.delete(sid);
+      this.#reported.delete(sid);
     }
     if (history === null || (history.since === before?.since && history.id === before.id)) {
       return false;
     }
-    this.#told.set(sid, history);
+    this.#reported.set(sid, history);
     return history.since > 0;
   }
 
   /** An epoch is serving, so members that were empty at the election are now in sync or absent. */
   onServing(): void {
-    for (const [sid, { since }] of this.#told) if (since <= 0) this.#told.delete(sid);
+    for (const [sid, { since }] of this.#reported) if (since <= 0) this.#reported.delete(sid);
   }
 
   hasData(sid: number): boolean {
-    return (this.#told.get(sid)?.since ?? 0) > 0;
+    return (this.#reported.get(sid)?.since ?? 0) > 0;
   }
 
   isKnown(sid: number): boolean {
-    return this.#told.has(sid);
+    return this.#reported.has(sid);
   }
 
   forget(sid: number): void {
-    this.#told.delete(sid);
+    this.#reported.delete(sid);
   }
 
   /**
    * Whether that member, as the leader, would replace our client data with data that the operator
    * has not chosen: it has a different history, which is not a later recovery or restore.
    */
-  isRival(sid: number, own: ToldHistory): boolean {
-    const id = this.#told.get(sid)?.id ?? 0;
+  isConflicting(sid: number, own: ReportedHistory): boolean {
+    const id = this.#reported.get(sid)?.id ?? 0;
     return own.since > 0 && isOther(id, own.id) && !supersedes(id, own.id);
   }
 
@@ -87,7 +87,7 @@ export class OtherHistories {
    * Whether the member has no part of history `id`: it has no history, or a different, empty one.
    */
   isWithout(sid: number, id: number): boolean {
-    const told = this.#told.get(sid);
+    const told = this.#reported.get(sid);
     if (told === undefined || told.since > 0) return false;
     return told.since === SINCE_NEVER || isOther(told.id, id);
   }
@@ -98,7 +98,7 @@ export class OtherHistories {
    * different only if they contradict each other.
    */
   strangerTo(id: number, lastZxid: number): number {
-    for (const [sid, told] of this.#told) {
+    for (const [sid, told] of this.#reported) {
       if (told.since <= 0) continue;
       if (told.id === 0 || id === 0 ? isContradiction(told.since, lastZxid) : told.id !== id) {
         return sid;
@@ -123,7 +123,7 @@ function showsOwnHistory(sid: number, { state, leader, peerEpoch }: Vote): boole
   return state === ServerState.LOOKING && (leader === sid || leader === SID_NONE) && peerEpoch > 0;
 }
 
-function historyOfVote(sid: number, vote: Vote): ToldHistory | null {
+function historyOfVote(sid: number, vote: Vote): ReportedHistory | null {
   const { state, leader, zxid, peerEpoch } = vote;
   if (state !== ServerState.LOOKING || leader !== sid) return null;
   if (zxid <= 0 && peerEpoch <= 0) return { id: 0, since: SINCE_NEVER };

@@ -130,7 +130,7 @@ function learnerOf(leaderVersion: number, more = ''): LearnerFixture {
   fixture.hear(UNKNOWN_PACKET, 0, MORE);
   fixture.hear(PacketType.UPTODATE, -1);
   fixture.link.take();
-  fixture.host.takeDeeds();
+  fixture.host.takeCalls();
   return fixture;
 }
 
@@ -140,7 +140,7 @@ describe('a learner', () => {
     const fixture = learnerOf(FUTURE, '0000000c 7768617465766572');
     assert.equal(fixture.host.leaderVersion, FUTURE);
     fixture.hear(UNKNOWN_PACKET, 0, MORE);
-    assert.deepEqual(fixture.host.takeDeeds(), []);
+    assert.deepEqual(fixture.host.takeCalls(), []);
     assert.equal(fixture.link.closedFor, null);
     // The data is the leader's beat, then an unknown field.
     fixture.hear(PacketType.PING, z(2, 0), bytesOf('00000000000003e0 00000000 00000258 0000002a'));
@@ -149,14 +149,14 @@ describe('a learner', () => {
     assert.equal(fixture.learner.handOver?.requestLeadership(), true);
     fixture.link.take();
     fixture.hear(OwnPacket.HAND_OVER, z(2, 0), bytesOf(`${EIGHT_ZEROS.slice(1)}3 0000000c`));
-    assert.match(fixture.host.takeDeeds().join(), /hand over to 3/);
+    assert.match(fixture.host.takeCalls().join(), /hand over to 3/);
   });
 
   it('gives a leader without leases no reason to use its own failure detection', () => {
     const fixture = learnerOf(Since.LEASES - 1);
     fixture.hear(PacketType.PING, z(2, 0), bytesOf('00000008 0000000c'));
     assert.deepEqual(fixture.link.take(), ['PING 200000000 ']);
-    assert.equal(fixture.learner.watch.patienceMs, Number.POSITIVE_INFINITY);
+    assert.equal(fixture.learner.watch.suspectAfterMs, Number.POSITIVE_INFINITY);
   });
 
   for (const version of [0, 1]) {

@@ -19,7 +19,7 @@
  * - REFUSALS [int kinds]: the leader announces which kinds of writes it refuses.
  *
  * To check that all servers have the same data:
- * - DIGEST [see `testimony.ts`]: the leader sends its tree digest as of the packet's zxid, and the
+ * - DIGEST [see `report.ts`]: the leader sends its tree digest as of the packet's zxid, and the
  *   learner replies with its own digest. This happens before NEWLEADER and after a mismatch.
  * - DIVERGED: the leader tells a learner that the learner's data is wrong.
  *

@@ -42,7 +42,7 @@ function reconfigure(fixture: LeaderFixture, ...lines: readonly (string | undefi
   const { host } = fixture;
   const zxid = fixture.propose(text);
   host.verifiers = [makeVerifier(host.ensemble), makeVerifier(configOf(text))];
-  host.takeDeeds();
+  host.takeCalls();
   return zxid;
 }
 
@@ -52,10 +52,10 @@ test('a reconfiguration needs a quorum of both the old and the new configuration
   assert.equal(fixture.host.reconfig.lastSeen.members.length, 3);
   fixture.leader.broadcast?.onSynced(zxid);
   fixture.ack(links.get(2) as ScriptLink, zxid);
-  assert.deepEqual(fixture.host.takeDeeds(), [], 'one of the new voters is none');
+  assert.deepEqual(fixture.host.takeCalls(), [], 'one of the new voters is none');
   fixture.ack(links.get(4) as ScriptLink, zxid);
-  const deeds = fixture.host.takeDeeds();
-  assert.deepEqual(deeds, ['commit 200000001', 'activate 200000001 1']);
+  const calls = fixture.host.takeCalls();
+  assert.deepEqual(calls, ['commit 200000001', 'activate 200000001 1']);
   for (const sid of [2, 3, 4, 5]) {
     const found = links.get(sid)?.take().at(-1);
     assert.equal(found, 'COMMITANDACTIVATE 200000001 0000000000000001');
@@ -68,9 +68,9 @@ test('earlier proposals are committed before a reconfiguration', () => {
   const zxid = reconfigure(fixture, A, B);
   fixture.leader.broadcast?.onSynced(zxid);
   fixture.ack(links.get(3) as ScriptLink, zxid);
-  assert.deepEqual(fixture.host.takeDeeds(), []);
+  assert.deepEqual(fixture.host.takeCalls(), []);
   fixture.ack(links.get(2) as ScriptLink, zxid);
-  const [one, ...others] = fixture.host.takeDeeds();
+  const [one, ...others] = fixture.host.takeCalls();
   assert.equal(one, `commit ${first.toString(16)}`);
   assert.deepEqual(others, ['commit 200000002', 'activate 200000002 1']);
 });
@@ -95,7 +95,7 @@ test('a replaced leader commits nothing more, and leaves after its learners', ()
   fixture.leader.broadcast?.onSynced(late);
   for (const sid of [2, 3]) fixture.ack(links.get(sid) as ScriptLink, late);
   const wanted = ['commit 200000001', 'activate 200000001 3', 'retiring'];
-  assert.deepEqual(fixture.host.takeDeeds(), wanted, 'the later proposal is for the next epoch');
+  assert.deepEqual(fixture.host.takeCalls(), wanted, 'the later proposal is for the next epoch');
   assert.equal(zxid + 1, late);
   fixture.after(1);
   assert.equal(fixture.leader.isOver, false);
@@ -103,7 +103,7 @@ test('a replaced leader commits nothing more, and leaves after its learners', ()
   assert.equal(stranger.closedFor, 'the leader is stepping down');
   for (const sid of [2, 3]) fixture.leader.onLearnerClosed(links.get(sid) as ScriptLink);
   fixture.after(1);
-  assert.equal(fixture.host.takeDeeds().at(-1), 'leave: another leads');
+  assert.equal(fixture.host.takeCalls().at(-1), 'leave: another leads');
 });
 
 test('a replaced leader does not wait forever', () => {
@@ -113,7 +113,7 @@ test('a replaced leader does not wait forever', () => {
   fixture.leader.broadcast?.onSynced(zxid);
   for (const sid of [2, 3]) fixture.ack(links.get(sid) as ScriptLink, zxid);
   fixture.after(fixture.host.limits.tickTimeMs);
-  assert.match(fixture.host.takeDeeds().at(-1) ?? '', /^leave: /);
+  assert.match(fixture.host.takeCalls().at(-1) ?? '', /^leave: /);
 });
 
 test('a joining learner receives a pending reconfiguration as a proposal after UPTODATE', () => {
@@ -141,11 +141,11 @@ test('a leader that completes a configuration that excludes it does not serve', 
   fixture.stored();
   fixture.stored();
   fixture.ack(link, fixture.epochStart);
-  assert.deepEqual(fixture.host.takeDeeds(), ['retiring']);
+  assert.deepEqual(fixture.host.takeCalls(), ['retiring']);
   assert.equal(link.take().at(-1), 'UPTODATE ffffffffffffffff', 'its learners are told to go on');
   fixture.leader.onLearnerClosed(link);
   fixture.after(1);
-  assert.equal(fixture.host.takeDeeds().at(-1), 'leave: no place');
+  assert.equal(fixture.host.takeCalls().at(-1), 'leave: no place');
 });
 
 test('a member of the proposed configuration counts as a member', () => {
@@ -154,7 +154,7 @@ test('a member of the proposed configuration counts as a member', () => {
   fixture.hello(4, 5);
   fixture.host.now += fixture.host.limits.initLimitTicks * fixture.host.limits.tickTimeMs + 1;
   fixture.hello(4, 5);
-  assert.match(fixture.host.takeDeeds().at(-1) ?? '', /member 4 has accepted epoch 5/);
+  assert.match(fixture.host.takeCalls().at(-1) ?? '', /member 4 has accepted epoch 5/);
 });
 
 test('the most up-to-date member leads next, if it is connected', () => {
@@ -192,14 +192,14 @@ test('a learner sees a proposed configuration immediately, during sync or broadc
   fixture.discover();
   fixture.hear(PacketType.DIFF, z(1, 1));
   fixture.hear(PacketType.PROPOSAL, z(1, 1), [A, B].join('\n'));
-  assert.deepEqual(fixture.host.takeDeeds(), ['proposed 1,2']);
+  assert.deepEqual(fixture.host.takeCalls(), ['proposed 1,2']);
   fixture.hear(PacketType.COMMIT, z(1, 1));
   fixture.newLeader();
   fixture.hear(PacketType.UPTODATE, -1);
-  fixture.host.takeDeeds();
+  fixture.host.takeCalls();
   fixture.hear(PacketType.PROPOSAL, z(2, 1), [A, C].join('\n'));
   fixture.hear(PacketType.PROPOSAL, z(2, 1), [A, D].join('\n'));
-  assert.deepEqual(fixture.host.takeDeeds(), ['proposed 1,3'], 'once');
+  assert.deepEqual(fixture.host.takeCalls(), ['proposed 1,3'], 'once');
 });
 
 test('a learner leaves when its role changes, in any phase', () => {
@@ -210,7 +210,7 @@ test('a learner leaves when its role changes, in any phase', () => {
   serving.hear(PacketType.PROPOSAL, z(2, 1), [A, B].join('\n'));
   serving.host.reconfig.end = 'another role';
   serving.hear(PacketType.COMMITANDACTIVATE, z(2, 1), sid.toBytes());
-  assert.deepEqual(serving.host.takeDeeds().slice(1), [
+  assert.deepEqual(serving.host.takeCalls().slice(1), [
     'commit 200000001',
     'activate 200000001 2',
     'leave: another role',
@@ -221,12 +221,12 @@ test('a learner leaves when its role changes, in any phase', () => {
   syncing.hear(PacketType.PROPOSAL, z(1, 1), [A, B].join('\n'));
   syncing.host.reconfig.end = 'another role';
   syncing.hear(PacketType.COMMITANDACTIVATE, z(1, 1), sid.toBytes());
-  assert.equal(syncing.host.takeDeeds().at(-1), 'leave: another role');
+  assert.equal(syncing.host.takeCalls().at(-1), 'leave: another role');
   const told = new LearnerFixture();
   told.synchronise();
   told.host.reconfig.end = 'another role';
   told.hear(PacketType.UPTODATE, -1);
-  const deeds = told.host.takeDeeds();
-  assert.equal(deeds.at(-1), 'leave: another role');
-  assert.ok(!deeds.includes('serving 2'), 'its clients never see the old role');
+  const calls = told.host.takeCalls();
+  assert.equal(calls.at(-1), 'leave: another role');
+  assert.ok(!calls.includes('serving 2'), 'its clients never see the old role');
 });

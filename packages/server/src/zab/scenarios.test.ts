@@ -56,7 +56,7 @@ test('S3: after SNAP or TRUNC, no packet is processed until the disk matches mem
   fixture.learner.onSnapshotReceived(null);
   assert.equal(fixture.link.isPaused, true);
   fixture.hear(PROPOSAL, z(1, 10), 'x');
-  assert.match(fixture.host.takeDeeds().join(), /leave: it sent PROPOSAL in step "installing"/);
+  assert.match(fixture.host.takeCalls().join(), /leave: it sent PROPOSAL in step "installing"/);
   assert.deepEqual(fixture.host.storage.takeAsked(), ['acceptedEpoch 2', 'sync']);
 });
 
@@ -124,9 +124,9 @@ test('S6, leader: an early ACK is not mistaken for that of NEWLEADER, and counts
   fixture.ack(early, zxid);
   assert.deepEqual(early.take(), []);
   fixture.leader.broadcast?.onSynced(zxid);
-  assert.deepEqual(fixture.host.takeDeeds(), [], 'its history may not be on its disk');
+  assert.deepEqual(fixture.host.takeCalls(), [], 'its history may not be on its disk');
   fixture.ack(early, z(1, 0));
-  assert.deepEqual(fixture.host.takeDeeds(), ['commit 100000001']);
+  assert.deepEqual(fixture.host.takeCalls(), ['commit 100000001']);
   assert.deepEqual(early.take(), ['UPTODATE ffffffffffffffff', 'COMMIT 100000001']);
 });
 
@@ -175,8 +175,8 @@ test('S7, learner: a COMMIT between NEWLEADER and UPTODATE is matched to its pro
   fixture.hear(PROPOSAL, z(2, 2), 'x');
   fixture.hear(UPTODATE, -1);
   fixture.hear(COMMIT, z(2, 2));
-  const deeds = fixture.host.takeDeeds();
-  assert.deepEqual(deeds, ['ensemble cfg', 'commit 200000001', 'serving 2', 'commit 200000002']);
+  const calls = fixture.host.takeCalls();
+  assert.deepEqual(calls, ['ensemble cfg', 'commit 200000001', 'serving 2', 'commit 200000002']);
 });
 
 test('S8: a stopped role logs nothing, sends nothing, and ignores late disk completions', () => {
@@ -185,12 +185,12 @@ test('S8: a stopped role logs nothing, sends nothing, and ignores late disk comp
   fixture.hear(PROPOSAL, z(2, 1), 'x');
   fixture.host.storage.takeAsked();
   fixture.learner.onLinkClosed(fixture.link, 'reset');
-  fixture.host.takeDeeds();
+  fixture.host.takeCalls();
   fixture.learner.onSynced(z(2, 1));
   fixture.hear(PROPOSAL, z(2, 2), 'x');
   fixture.hear(COMMIT, z(2, 1));
   assert.deepEqual(fixture.link.take(), []);
-  assert.deepEqual([fixture.host.storage.takeAsked(), fixture.host.takeDeeds()], [[], []]);
+  assert.deepEqual([fixture.host.storage.takeAsked(), fixture.host.takeCalls()], [[], []]);
 });
 
 test('S13: synchronised transactions are applied before NEWLEADER is acknowledged', () => {
@@ -358,9 +358,9 @@ test('a proposal that a follower acknowledged is never truncated while the ACK m
   fixture.leader.onLearnerClosed(two);
   const again = fixture.join(2, zxid);
   assert.equal(again.take()[1], 'DIFF 100000001');
-  fixture.host.takeDeeds();
+  fixture.host.takeCalls();
   fixture.leader.broadcast?.onSynced(zxid);
-  assert.deepEqual(fixture.host.takeDeeds(), ['commit 100000001']);
+  assert.deepEqual(fixture.host.takeCalls(), ['commit 100000001']);
   assert.equal(again.closedFor, null);
 });
 

@@ -194,9 +194,9 @@ abstract class ScriptHost {
   readonly storage = new ScriptStorage();
   committedLog = new CommittedLog(500);
   lastProcessedZxid = 0;
-  witness = { hi: 0, lo: 0, standing: 1, copied: NOWHERE, agreed: NOWHERE };
+  digestEvidence = { hi: 0, lo: 0, standing: 1, copied: NOWHERE, agreed: NOWHERE };
   /** The calls that the role made to its host, in order. */
-  readonly deeds: string[] = [];
+  readonly calls: string[] = [];
   readonly warnings: string[] = [];
 
   nowMs(): number {
@@ -221,23 +221,23 @@ abstract class ScriptHost {
 
   onCommitted(proposal: Proposal): void {
     this.lastProcessedZxid = proposal.zxid;
-    this.deeds.push(`commit ${zxidToHex(proposal.zxid)}`);
+    this.calls.push(`commit ${zxidToHex(proposal.zxid)}`);
   }
 
   onHandOver(successorSid: number, zxid: number): void {
-    this.deeds.push(`hand over to ${successorSid} at ${zxidToHex(zxid)}`);
+    this.calls.push(`hand over to ${successorSid} at ${zxidToHex(zxid)}`);
   }
 
   onDiverged(): void {
-    this.deeds.push('diverged');
+    this.calls.push('diverged');
   }
 
   leave(reason: string): void {
-    this.deeds.push(`leave: ${reason}`);
+    this.calls.push(`leave: ${reason}`);
   }
 
-  takeDeeds(): string[] {
-    return this.deeds.splice(0);
+  takeCalls(): string[] {
+    return this.calls.splice(0);
   }
 
   /** Sets the state as if this history had been recovered from disk. */
@@ -258,7 +258,7 @@ export class ScriptLeaderHost extends ScriptHost implements LeaderHost {
   snapshotParts = ['sn', 'ap'];
   snapshotFails = false;
   onEstablishedDo: () => void = () => {};
-  readonly reconfig = new ScriptReconfig(() => this.ensemble, this.deeds);
+  readonly reconfig = new ScriptReconfig(() => this.ensemble, this.calls);
   readonly claimedEpochs = new ClaimedEpochs();
   historyVerifier: QuorumVerifier | null = null;
   /** Sids without any history. */
@@ -278,7 +278,7 @@ export class ScriptLeaderHost extends ScriptHost implements LeaderHost {
 
   openSnapshot(): SnapshotStream {
     const parts = this.snapshotParts.map(utf8Encode);
-    const { snapshotFails, deeds } = this;
+    const { snapshotFails, calls } = this;
     return {
       zxid: this.lastProcessedZxid,
       get failed() {
@@ -289,7 +289,7 @@ export class ScriptLeaderHost extends ScriptHost implements LeaderHost {
         if (part !== undefined) w.raw(part, 0, part.length);
         return parts.length > 0;
       },
-      close: () => deeds.push('snapshot closed'),
+      close: () => calls.push('snapshot closed'),
     };
   }
 
@@ -302,16 +302,16 @@ export class ScriptLeaderHost extends ScriptHost implements LeaderHost {
   }
 
   onDraining(isDraining: boolean): void {
-    this.deeds.push(isDraining ? 'draining' : 'leading on');
+    this.calls.push(isDraining ? 'draining' : 'leading on');
   }
 
   onRetiring(): void {
-    this.deeds.push('retiring');
+    this.calls.push('retiring');
   }
 
   onEstablished(epoch: number): void {
     this.lastProcessedZxid = makeZxid(epoch, 0);
-    this.deeds.push(`established ${epoch}`);
+    this.calls.push(`established ${epoch}`);
     this.onEstablishedDo();
   }
 
@@ -319,17 +319,17 @@ export class ScriptLeaderHost extends ScriptHost implements LeaderHost {
     const { sessionHi: hi, sessionLo: lo, cxid, opcode, buffer, start, end } = request;
     const body = printable(buffer, start, end);
     const who = request.identities.map(({ scheme, id }) => `${scheme}:${id}`).join();
-    this.deeds.push(`request of ${sid}: ${hi}.${lo} ${cxid} ${opcode} ${body} ${who}`);
+    this.calls.push(`request of ${sid}: ${hi}.${lo} ${cxid} ${opcode} ${body} ${who}`);
   }
 
-  onKeptSession(
+  onSessionClaim(
     learner: { sid: number },
     hi: number,
     lo: number,
     _claim: object,
     answer: (isItsOwn: boolean) => void,
   ): void {
-    this.deeds.push(`kept by ${learner.sid}: ${hi}.${lo}`);
+    this.calls.push(`kept by ${learner.sid}: ${hi}.${lo}`);
     answer(lo % 2 === 0);
   }
 
@@ -340,16 +340,16 @@ export class ScriptLeaderHost extends ScriptHost implements LeaderHost {
     _timeoutMs: number,
     answer: (valid: boolean) => void,
   ): void {
-    this.deeds.push(`revalidate of ${learner.sid}: ${hi}.${lo}`);
+    this.calls.push(`revalidate of ${learner.sid}: ${hi}.${lo}`);
     answer(lo === 1);
   }
 
   onTouch(hi: number, lo: number, timeoutMs: number): void {
-    this.deeds.push(`touch ${hi}.${lo} ${timeoutMs}`);
+    this.calls.push(`touch ${hi}.${lo} ${timeoutMs}`);
   }
 
   onOutgrown(acceptedEpoch: number): void {
-    this.deeds.push(`outgrown by ${acceptedEpoch}`);
+    this.calls.push(`outgrown by ${acceptedEpoch}`);
   }
 
   onDisputed(): void {}
@@ -359,7 +359,7 @@ export class ScriptLeaderHost extends ScriptHost implements LeaderHost {
   onAcked(): void {}
 
   onLearnerGone(learner: { sid: number }): void {
-    this.deeds.push(`gone ${learner.sid}`);
+    this.calls.push(`gone ${learner.sid}`);
   }
 }
 
@@ -367,7 +367,7 @@ export class ScriptLearnerHost extends ScriptHost implements LearnerHost {
   refusals = 0;
   readonly stateCheck = {
     damagedZxidMax: null,
-    opinionOn: () => 0,
+    compareWith: () => 0,
     awaitsComparison: () => false,
     whySnapshotIsNeeded: () => null,
     contestedZxid: null,
@@ -383,7 +383,7 @@ export class ScriptLearnerHost extends ScriptHost implements LearnerHost {
   readonly informed: [zxid: number, leaderSid: number][] = [];
   readonly dials: { address: HostPort; link: ScriptLink }[] = [];
   touches: Uint8Array = new Uint8Array(0);
-  readonly reconfig = new ScriptReconfig(() => configOf(THREE_TEXT), this.deeds);
+  readonly reconfig = new ScriptReconfig(() => configOf(THREE_TEXT), this.calls);
 
   dial(address: HostPort): PacketLink {
     const link = new ScriptLink();
@@ -402,11 +402,11 @@ export class ScriptLearnerHost extends ScriptHost implements LearnerHost {
   }
 
   truncate(zxid: number): void {
-    this.deeds.push(`truncate ${zxidToHex(zxid)}`);
+    this.calls.push(`truncate ${zxidToHex(zxid)}`);
   }
 
   receiveSnapshot(_link: PacketLink, zxid: number): void {
-    this.deeds.push(`receive snapshot ${zxidToHex(zxid)}`);
+    this.calls.push(`receive snapshot ${zxidToHex(zxid)}`);
   }
 
   get writtenSince(): number {
@@ -415,8 +415,8 @@ export class ScriptLearnerHost extends ScriptHost implements LearnerHost {
 
   readonly onSynchronised = (): void => undefined;
 
-  keepHistory(): void {
-    this.deeds.push('keep our history');
+  preserveHistory(): void {
+    this.calls.push('keep our history');
   }
 
   nameLostHistory(): boolean {
@@ -425,12 +425,12 @@ export class ScriptLearnerHost extends ScriptHost implements LearnerHost {
 
   installSnapshot(historyId: number): number {
     this.storage.historyId = historyId;
-    this.deeds.push('install');
+    this.calls.push('install');
     return this.storage.syncBeforeLeading();
   }
 
   onServing(epoch: number): void {
-    this.deeds.push(`serving ${epoch}`);
+    this.calls.push(`serving ${epoch}`);
   }
 
   takeTouches(): Uint8Array {
@@ -438,21 +438,21 @@ export class ScriptLearnerHost extends ScriptHost implements LearnerHost {
   }
 
   onPrepareToLead = (onReady: () => void): void => {
-    this.deeds.push('prepare to lead');
+    this.calls.push('prepare to lead');
     onReady();
   };
-  onSessionMoved = (hi: number, lo: number): void => void this.deeds.push(`moved ${hi}.${lo}`);
+  onSessionMoved = (hi: number, lo: number): void => void this.calls.push(`moved ${hi}.${lo}`);
 
   onRefusals(refusals: number): void {
     this.refusals = refusals;
   }
 
   onSyncAnswer(): void {
-    this.deeds.push('sync answered');
+    this.calls.push('sync answered');
   }
 
   onRevalidated(hi: number, lo: number, valid: boolean): void {
-    this.deeds.push(`revalidated ${hi}.${lo} ${valid}`);
+    this.calls.push(`revalidated ${hi}.${lo} ${valid}`);
   }
 }
 

@@ -15,11 +15,11 @@ export class ScriptReconfig implements ReconfigHost {
   /** The configuration that is proposed but not yet committed. */
   proposed: EnsembleConfig | null = null;
   readonly #committed: () => EnsembleConfig;
-  readonly #deeds: string[];
+  readonly #calls: string[];
 
-  constructor(committed: () => EnsembleConfig, deeds: string[]) {
+  constructor(committed: () => EnsembleConfig, calls: string[]) {
     this.#committed = committed;
-    this.#deeds = deeds;
+    this.#calls = calls;
   }
 
   get lastSeen(): EnsembleConfig {
@@ -33,11 +33,11 @@ export class ScriptReconfig implements ReconfigHost {
 
   onProposed(config: EnsembleConfig): void {
     this.proposed = config;
-    this.#deeds.push(`proposed ${config.members.map(({ sid }) => sid)}`);
+    this.#calls.push(`proposed ${config.members.map(({ sid }) => sid)}`);
   }
 
   onCommitted(zxid: number, leaderSid: number): string | null {
-    this.#deeds.push(`activate ${zxidToHex(zxid)} ${leaderSid}`);
+    this.#calls.push(`activate ${zxidToHex(zxid)} ${leaderSid}`);
     return this.end;
   }
 
@@ -48,7 +48,7 @@ export class ScriptReconfig implements ReconfigHost {
   }
 
   onNewLeader(text: string): void {
-    this.#deeds.push(`ensemble ${text}`);
+    this.#calls.push(`ensemble ${text}`);
   }
 
   onUpToDate(): string | null {

@@ -28,7 +28,7 @@ import type { CommittedLog } from './committed-log.ts';
 import type { MemberPace } from './member-pace.ts';
 import type { Proposal } from './proposal.ts';
 import type { ReconfigHost } from './reconfig-host.ts';
-import type { TreeWitness } from './testimony.ts';
+import type { DigestEvidence } from './digest-report.ts';
 import type { ZabLimits } from './zab-limits.ts';
 import type { TransactionLog, ZabStorage } from './zab-storage.ts';
 
@@ -82,7 +82,7 @@ export interface StateHost {
   /** Last zxid applied to the state. Invariant: `storage.lastLoggedZxid` when a role begins. */
   readonly lastProcessedZxid: number;
   /** The digest evidence for the state at `lastProcessedZxid`. */
-  readonly witness: TreeWitness;
+  readonly digestEvidence: DigestEvidence;
 }
 
 /** Reads and changes the configuration of the ensemble. */

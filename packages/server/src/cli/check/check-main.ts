@@ -43,7 +43,7 @@ export function checkCommand(): Command {
 }
 
 async function checkPerf(servers: readonly string[], flags: PerfFlags): Promise<void> {
-  const tell = ({ grade, text }: Finding): void => {
+  const show = ({ grade, text }: Finding): void => {
     process.stdout.write(`${text}\n`);
     if (grade === 'bad') process.exitCode = EXIT_BAD;
   };
@@ -52,13 +52,13 @@ async function checkPerf(servers: readonly string[], flags: PerfFlags): Promise<
   const { result, delayMs } = await whileWatchingDelays(() =>
     measureDisk(directory, flags.seconds),
   );
-  tell(rateDisk(directory, result));
-  tell(rateDelays(delayMs));
+  show(rateDisk(directory, result));
+  show(rateDelays(delayMs));
   for (const server of servers) {
     const client = await openSession(server, flags);
     try {
       const trips = await measureTrips(client, flags.seconds);
-      tell(rateTrips(server, trips, await measureWrites(client, flags.seconds)));
+      show(rateTrips(server, trips, await measureWrites(client, flags.seconds)));
     } finally {
       await client.close();
     }

@@ -6,7 +6,7 @@ import type { Command } from 'commander';
 import { startConsole } from '../../console/console-server.ts';
 import { ADMIN_PORT_DEFAULT } from '../status/status-main.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
-import { EXIT_FAILED, EXIT_INVALID, endWith, say } from '../terminal/exit.ts';
+import { EXIT_FAILED, EXIT_INVALID, endWith, print } from '../terminal/exit.ts';
 import { ADMIN_PORT_OPTION, repeated, withSession } from '../terminal/session-options.ts';
 import { addressText, type ConsoleFlags, consoleOptions } from './console-options.ts';
 
@@ -71,7 +71,7 @@ async function run(servers: string, flags: ConsoleFlags): Promise<void> {
   const mode = options.allowsEdits ? 'edits allowed' : 'read-only';
   // A token from a file outlives this process, so it stays out of logs.
   const query = flags.tokenFile === undefined ? `?token=${options.token}` : '';
-  say(`Console for ${options.servers} (${mode}): ${address}${query}`);
+  print(`Console for ${options.servers} (${mode}): ${address}${query}`);
   const stop = (): void => void running.close().finally(() => process.exit(0));
   // `zabra ensemble` starts the console with an IPC channel, which closes if the parent dies.
   for (const event of ['SIGINT', 'SIGTERM', 'disconnect'] as const) process.once(event, stop);

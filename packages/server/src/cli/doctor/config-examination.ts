@@ -131,7 +131,7 @@ function examineKeys(
     if (isOverridden && name !== 'zabra.memory') continue;
     reports.push({ name, source: 'property', ...evaluate(name, text, 'property', values) });
   }
-  tell(reports, findings);
+  addFindings(reports, findings);
   for (const [name, text] of [...entries, ...properties]) {
     if (!PROVIDER.test(name) || isKnownProvider(text)) continue;
     findings.add('AUTH-PROVIDER', `${name} names the class "${text}"`);
@@ -171,7 +171,7 @@ function readable(row: ConfigKey<unknown>, values: ConfigValues): Evaluation | n
   return found instanceof ConfigError ? { verdict: 'bad', reason: found.message } : null;
 }
 
-function tell(reports: readonly KeyReport[], findings: Findings): void {
+function addFindings(reports: readonly KeyReport[], findings: Findings): void {
   const those = (verdict: KeyReport['verdict']) =>
     reports.filter((report) => report.verdict === verdict);
   for (const { reason } of those('bad')) findings.add('KEY-BAD', reason);

@@ -7,18 +7,18 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { orElse } from '../../config/attempt.ts';
 import { dataDirectories, openDataDirectories } from '../../config/data-directories.ts';
-import { codesOf, Patient } from './doctor.test-kit.ts';
+import { codesOf, DoctorFixture } from './doctor.test-kit.ts';
 
-let patient: Patient;
-const at = (name: string): string => path.resolve(patient.root, name);
+let fixture: DoctorFixture;
+const at = (name: string): string => path.resolve(fixture.root, name);
 
 beforeEach(() => {
-  patient = new Patient(null);
-  patient.write('file', '');
+  fixture = new DoctorFixture(null);
+  fixture.write('file', '');
   fs.symlinkSync('unmounted/volume', at('dangling'));
   fs.symlinkSync('loop', at('loop'));
 });
-afterEach(() => patient.dispose());
+afterEach(() => fixture.dispose());
 
 type Row = readonly [why: string, dataDir: string, dataLogDir: string, starts: boolean];
 
@@ -36,11 +36,11 @@ const ROWS: readonly Row[] = [
 describe('O6: the doctor agrees with the server about', () => {
   for (const [why, dataDir, dataLogDir, starts] of ROWS) {
     it(why, async () => {
-      patient.write(
+      fixture.write(
         'zoo.cfg',
         `clientPort=0\ndataDir=${at(dataDir)}\ndataLogDir=${at(dataLogDir)}`,
       );
-      const report = await patient.examine();
+      const report = await fixture.examine();
       assert.equal(codesOf(report).includes('DATA-UNCREATABLE'), !starts);
       assert.equal(report.findings.verdict === 'blockers', !starts);
       const directories = dataDirectories(at(dataDir), at(dataLogDir));
@@ -53,19 +53,19 @@ describe('O6: the doctor agrees with the server about', () => {
   }
 
   it('datadir.autocreate=false', async () => {
-    patient.configure('clientPort=0', 'datadir.autocreate=false');
-    assert.deepEqual(codesOf(await patient.examine()), ['DATA-MISSING', 'DATA-UNCREATABLE']);
+    fixture.configure('clientPort=0', 'datadir.autocreate=false');
+    assert.deepEqual(codesOf(await fixture.examine()), ['DATA-MISSING', 'DATA-UNCREATABLE']);
   });
 
   it('a parent that this user cannot write', () => {
-    fs.chmodSync(patient.root, 0o555);
+    fs.chmodSync(fixture.root, 0o555);
     const module = JSON.stringify(import.meta.resolve('../../config/make-directory.js'));
     // access(2) checks the real user, which a process cannot take back.
     const script = `import { whyUncreatable } from ${module};
       if (process.getuid() === 0) process.setuid(65534);
       console.log(whyUncreatable(${JSON.stringify(at('a/version-2'))}));`;
     const reason = execFileSync(process.execPath, ['--input-type=module', '-e', script]);
-    fs.chmodSync(patient.root, 0o700);
+    fs.chmodSync(fixture.root, 0o700);
     assert.match(String(reason), /^EACCES/);
   });
 });

@@ -52,9 +52,9 @@ const ROWS: readonly Row[] = [
     set: 'standalone',
     lines: [PORT],
     options: { flags: ['-Djava.security.auth.login.config=@ROOT@/jaas.conf', '-Dcom.example=1'] },
-    spoil: (patient) => {
+    spoil: (fixture) => {
       const module = 'com.sun.security.auth.module.Krb5LoginModule required keyTab="/k"';
-      patient.write('jaas.conf', `Server { ${module}; };`);
+      fixture.write('jaas.conf', `Server { ${module}; };`);
     },
     found: ['CONFIG-REFUSED', 'PROPERTY-UNKNOWN'],
     says: /-Dcom\.example\n[^]*expected principal=/,
@@ -70,9 +70,9 @@ const ROWS: readonly Row[] = [
     name: 'a certificate that has expired',
     set: 'standalone',
     lines: [PORT, 'secureClientPort=0', 'ssl.clientAuth=none', 'ssl.keyStore.location=@ROOT@/old'],
-    spoil: (patient) => {
+    spoil: (fixture) => {
       const stale = new Authority().issue({ subject: [[CN, 'old']], days: [-3, -1] });
-      patient.write('old', stale);
+      fixture.write('old', stale);
     },
     found: ['TLS-FILES'],
     says: /the certificate of "CN=old" expired on /,
@@ -87,8 +87,8 @@ const ROWS: readonly Row[] = [
       'ssl.quorum.keyStore.location=@ROOT@/shared',
       'ssl.quorum.trustStore.location=@ROOT@/shared',
     ],
-    spoil: (patient) => {
-      patient.write('shared', new Authority().issue({ subject: [[CN, 'all-of-us']] }));
+    spoil: (fixture) => {
+      fixture.write('shared', new Authority().issue({ subject: [[CN, 'all-of-us']] }));
     },
     found: ['TLS-NAMES'],
     not: ['TLS-FILES'],
@@ -110,12 +110,12 @@ const ROWS: readonly Row[] = [
     name: 'flags in a file, one of which needs a shell',
     set: 'standalone',
     lines: [PORT],
-    spoil: (patient) => {
+    spoil: (fixture) => {
       const lines = [
         'export SERVER_JVMFLAGS="-Xmx1m -Dzookeeper.snapCount=7 $SERVER_JVMFLAGS"',
         'JVMFLAGS="-Dx=$(hostname)"',
       ];
-      patient.write('java.env', lines.join('\n'));
+      fixture.write('java.env', lines.join('\n'));
     },
     found: ['FLAGS-FROM-FILE', 'FLAGS-UNREADABLE', 'MEMORY'],
     says: /the budget \(-Xmx, zabra\.memory\) is 1\.0 MiB/,
@@ -124,7 +124,7 @@ const ROWS: readonly Row[] = [
     name: 'an id that is not in the list',
     set: 'quorum-single',
     lines: [PORT, ...MEMBER, 'server.2=127.0.0.1:3:4'],
-    spoil: (patient) => patient.write('data/myid', '7\n'),
+    spoil: (fixture) => fixture.write('data/myid', '7\n'),
     found: ['MYID'],
     says: /myid" says 7, the server list has 1, 2/,
   },
@@ -154,7 +154,7 @@ const ROWS: readonly Row[] = [
     name: 'an id that is no number, and the history behind it all the same',
     set: 'quorum-single',
     lines: [PORT, ...MEMBER],
-    spoil: (patient) => patient.write('data/myid', 'one\n'),
+    spoil: (fixture) => fixture.write('data/myid', 'one\n'),
     found: ['MYID'],
     says: /myid": "one" is not a number/,
     history: '0x200000005',
@@ -178,7 +178,7 @@ const ROWS: readonly Row[] = [
     name: 'no zoo.cfg',
     set: null,
     lines: [],
-    spoil: (patient) => fs.rmSync(patient.configFile),
+    spoil: (fixture) => fs.rmSync(fixture.configFile),
     found: ['CONFIG-UNREADABLE'],
     says: /Cannot read ".*zoo\.cfg"/,
   },

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
-import { codesOf, GOLDEN, Patient } from './doctor.test-kit.ts';
+import { codesOf, GOLDEN, DoctorFixture } from './doctor.test-kit.ts';
 import type { FindingCode } from './findings.ts';
 
 interface Expected {
@@ -79,17 +79,17 @@ describe('the doctor on directories of Apache servers', () => {
 
   for (const set of sets) {
     it(`${set}: ${FOUND[set]?.join(', ') || 'nothing to tell'}`, async () => {
-      const patient = new Patient(set);
+      const fixture = new DoctorFixture(set);
       try {
-        patient.configure('clientPort=0', 'tickTime=2000', ...(EXTRA[set] ?? []));
-        const before = patient.fingerprint();
-        const report = await patient.examine();
-        assert.equal(patient.fingerprint(), before);
+        fixture.configure('clientPort=0', 'tickTime=2000', ...(EXTRA[set] ?? []));
+        const before = fixture.fingerprint();
+        const report = await fixture.examine();
+        assert.equal(fixture.fingerprint(), before);
         const codes = codesOf(report).filter((code) => code !== 'PORT-REFUSED');
         assert.deepEqual(codes, FOUND[set]);
         compare(set, report.history?.recovered ?? null, report.tree);
       } finally {
-        patient.dispose();
+        fixture.dispose();
       }
     });
   }

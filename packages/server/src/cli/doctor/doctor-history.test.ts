@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, it } from 'node:test';
 import { type Acl, Perms } from '@zabra/protocol';
 import { encodeIntent } from '../../log/intent.ts';
 import { writeHistory } from '../../offline/history.test-kit.ts';
-import { codesOf, Patient, sentenceOf } from './doctor.test-kit.ts';
+import { codesOf, DoctorFixture, sentenceOf } from './doctor.test-kit.ts';
 
 const MEMBER = [
   'clientPort=0',
@@ -17,21 +17,21 @@ const MEMBER = [
   'server.1=127.0.0.1:1:2',
 ];
 
-let patient: Patient;
+let fixture: DoctorFixture;
 beforeEach(() => {
-  patient = new Patient(null);
+  fixture = new DoctorFixture(null);
 });
-afterEach(() => patient.dispose());
+afterEach(() => fixture.dispose());
 
 describe('the doctor on synthetic histories', () => {
   it('finds schemes without a provider, and ephemerals without a session', async () => {
     const acl: Acl[] = [{ perms: Perms.ALL, scheme: 'our-own', id: 'bob' }];
-    await writeHistory(patient.versionDir, [
+    await writeHistory(fixture.versionDir, [
       { zxid: 1, path: '/a', acl },
       { zxid: 2, path: '/b', session: 77, data: 'x'.repeat(100) },
     ]);
-    patient.configure('clientPort=0', 'zabra.clientOutputBytesMax=1');
-    const report = await patient.examine({ flags: ['-Djute.maxbuffer=50'] });
+    fixture.configure('clientPort=0', 'zabra.clientOutputBytesMax=1');
+    const report = await fixture.examine({ flags: ['-Djute.maxbuffer=50'] });
     const wanted = ['ACL-SCHEME', 'CHILDREN-MANY', 'EPHEMERALS-WITHOUT-SESSION', 'ZNODE-LARGE'];
     assert.deepEqual(codesOf(report), wanted);
     assert.equal(sentenceOf(report, 'ACL-SCHEME'), '"our-own"');
@@ -41,13 +41,13 @@ describe('the doctor on synthetic histories', () => {
   });
 
   it('finds sequence counters and child lists near their limits', async () => {
-    await writeHistory(patient.versionDir, [
+    await writeHistory(fixture.versionDir, [
       { zxid: 1, path: '/locks' },
       { zxid: 2, path: '/locks/a', parentCversion: 2_000_000_000 },
       { zxid: 3, path: `/${'x'.repeat(800_000)}`, parentCversion: 1_000_000_000 },
     ]);
-    patient.configure('clientPort=0');
-    const report = await patient.examine();
+    fixture.configure('clientPort=0');
+    const report = await fixture.examine();
     assert.deepEqual(codesOf(report), ['CHILDREN-NEAR-LIMIT', 'SEQUENCE-NEAR-LIMIT']);
     assert.match(sentenceOf(report, 'SEQUENCE-NEAR-LIMIT'), /"\/locks" is at 2000000000 of/);
     assert.match(sentenceOf(report, 'CHILDREN-NEAR-LIMIT'), /"\/" takes 800114 bytes, jute/);
@@ -56,23 +56,23 @@ describe('the doctor on synthetic histories', () => {
   it('finds a snapshot that does not match its digest', async () => {
     const snapshotDigest = { hi: 1, lo: 2 };
     const history = [{ zxid: 1, path: '/a' }];
-    await writeHistory(patient.versionDir, history, { takesSnapshot: true, snapshotDigest });
-    patient.configure('clientPort=0');
-    assert.deepEqual(codesOf(await patient.examine()), ['HISTORY-REFUSED']);
+    await writeHistory(fixture.versionDir, history, { takesSnapshot: true, snapshotDigest });
+    fixture.configure('clientPort=0');
+    assert.deepEqual(codesOf(await fixture.examine()), ['HISTORY-REFUSED']);
     // Apache's snapshots may be fuzzy.
-    fs.rmSync(path.join(patient.versionDir, 'zabra.watermark'));
-    assert.deepEqual(codesOf(await patient.examine()), ['SNAPSHOT-DIGEST']);
+    fs.rmSync(path.join(fixture.versionDir, 'zabra.watermark'));
+    assert.deepEqual(codesOf(await fixture.examine()), ['SNAPSHOT-DIGEST']);
   });
 
   it('finds later writes by another server, and an interrupted change', async () => {
     const history = [{ zxid: 0x3_0000_0001, path: '/a' }];
-    await writeHistory(patient.versionDir, history, { isEnsemble: true, acceptedEpoch: 3 });
-    patient.configure(...MEMBER);
-    patient.write('data/myid', '1\n');
+    await writeHistory(fixture.versionDir, history, { isEnsemble: true, acceptedEpoch: 3 });
+    fixture.configure(...MEMBER);
+    fixture.write('data/myid', '1\n');
     // Whether ports below 1024 can be bound depends on the user.
-    const codes = codesOf(await patient.examine()).filter((code) => code !== 'PORT-REFUSED');
+    const codes = codesOf(await fixture.examine()).filter((code) => code !== 'PORT-REFUSED');
     assert.deepEqual(codes, ['CONFIG-WARNING']);
-    fs.writeFileSync(path.join(patient.versionDir, 'acceptedEpoch'), '4');
+    fs.writeFileSync(path.join(fixture.versionDir, 'acceptedEpoch'), '4');
     const intent = encodeIntent({
       kind: 'truncate',
       zxid: 0,
@@ -85,14 +85,14 @@ describe('the doctor on synthetic histories', () => {
       repairNumber: 0,
       historyId: -1,
     });
-    fs.writeFileSync(path.join(patient.versionDir, 'zabra.intent'), intent);
-    const before = patient.fingerprint();
-    const report = await patient.examine();
-    assert.equal(patient.fingerprint(), before);
+    fs.writeFileSync(path.join(fixture.versionDir, 'zabra.intent'), intent);
+    const before = fixture.fingerprint();
+    const report = await fixture.examine();
+    assert.equal(fixture.fingerprint(), before);
     assert.ok(codesOf(report).includes('CHANGE-UNFINISHED'));
     assert.ok(report.history?.recovered?.changes.some((line) => line.includes('log.300000001')));
     assert.equal(report.history?.recovered?.zxid, '0x0');
-    fs.rmSync(path.join(patient.versionDir, 'zabra.intent'));
-    assert.ok(codesOf(await patient.examine()).includes('WATERMARK-VOID'));
+    fs.rmSync(path.join(fixture.versionDir, 'zabra.intent'));
+    assert.ok(codesOf(await fixture.examine()).includes('WATERMARK-VOID'));
   });
 });

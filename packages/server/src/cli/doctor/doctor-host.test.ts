@@ -9,18 +9,18 @@ import { freePort } from '../../host/free-ports.test-kit.ts';
 import { DirectoryLock } from '../../io/lock/directory-lock.ts';
 import { writeHistory } from '../../offline/history.test-kit.ts';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
-import { codesOf, Patient, sentenceOf } from './doctor.test-kit.ts';
+import { codesOf, DoctorFixture, sentenceOf } from './doctor.test-kit.ts';
 import { Findings } from './findings.ts';
 import { examineDirectories, examineDiskSpace, examineNames } from './host-examination.ts';
 
 const QUIET = { onLost: () => undefined, log: () => undefined };
 const LOCK = path.join(import.meta.dirname, '../../io/lock/directory-lock.js');
 
-let patient: Patient;
+let fixture: DoctorFixture;
 beforeEach(() => {
-  patient = new Patient(null);
+  fixture = new DoctorFixture(null);
 });
-afterEach(() => patient.dispose());
+afterEach(() => fixture.dispose());
 
 /** Runs a minimal server that sends `says` on every connection. */
 async function withListener(says: string, use: (port: number) => Promise<void>): Promise<void> {
@@ -35,31 +35,31 @@ async function withListener(says: string, use: (port: number) => Promise<void>):
 
 describe('the doctor with a running server', () => {
   it('reports a server that locks the directories, and optionally fails on it', async () => {
-    await writeHistory(patient.versionDir, []);
-    patient.configure('clientPort=0');
-    const outcome = await DirectoryLock.take(patient.versionDir, QUIET);
+    await writeHistory(fixture.versionDir, []);
+    fixture.configure('clientPort=0');
+    const outcome = await DirectoryLock.take(fixture.versionDir, QUIET);
     assert.equal(outcome.kind, 'taken');
-    const running = await patient.examine();
+    const running = await fixture.examine();
     assert.deepEqual(codesOf(running), ['SERVER-RUNS']);
     assert.equal(
       sentenceOf(running, 'SERVER-RUNS'),
       `Process ${process.pid} is using the data directories`,
     );
     assert.equal(running.findings.verdict, 'ready');
-    const stopped = await patient.examine({ isStopped: true });
+    const stopped = await fixture.examine({ isStopped: true });
     assert.deepEqual(codesOf(stopped), ['SERVER-STILL-RUNS']);
     assert.equal(stopped.findings.verdict, 'blockers');
     if (outcome.kind === 'taken') await outcome.lock.release();
-    assert.deepEqual(codesOf(await patient.examine({ isStopped: true })), []);
+    assert.deepEqual(codesOf(await fixture.examine({ isStopped: true })), []);
   });
 
   it('finds flags that only the running process has', async () => {
-    await writeHistory(patient.versionDir, []);
-    patient.configure('clientPort=0', 'maxCnxns=5');
+    await writeHistory(fixture.versionDir, []);
+    fixture.configure('clientPort=0', 'maxCnxns=5');
     const script =
       `import { DirectoryLock } from ${JSON.stringify(LOCK)};` +
       `const quiet = { onLost: () => {}, log: () => {} };` +
-      `await DirectoryLock.take(${JSON.stringify(patient.versionDir)}, quiet);` +
+      `await DirectoryLock.take(${JSON.stringify(fixture.versionDir)}, quiet);` +
       "console.log('held'); setInterval(() => {}, 1000);";
     const flags = ['-Dzookeeper.snapCount=9', '-Dzookeeper.maxCnxns=5', '-Djava.io.tmpdir=/x'];
     const args = ['--input-type=module', '-e', script, '--', ...flags];
@@ -67,7 +67,7 @@ describe('the doctor with a running server', () => {
     const gone = new Promise((resolve) => child.once('exit', resolve));
     try {
       await new Promise((resolve) => child.stdout.once('data', resolve));
-      const report = await patient.examine();
+      const report = await fixture.examine();
       assert.equal(report.running?.pid, child.pid);
       assert.equal(sentenceOf(report, 'FLAGS-OF-PROCESS'), '-Dzookeeper.snapCount');
     } finally {
@@ -77,27 +77,27 @@ describe('the doctor with a running server', () => {
   });
 
   it('detects a server, and an old version, from its reply on the client port', async () => {
-    await writeHistory(patient.versionDir, []);
+    await writeHistory(fixture.versionDir, []);
     const says =
       'Zookeeper version: 3.4.14-4c25d480e66aadd371de8bd2fd8da255ac140bcf\nMode: follower\n';
     await withListener(says, async (port) => {
-      patient.configure(`clientPort=${port}`, 'clientPortAddress=127.0.0.1');
-      const report = await patient.examine();
+      fixture.configure(`clientPort=${port}`, 'clientPortAddress=127.0.0.1');
+      const report = await fixture.examine();
       assert.deepEqual(codesOf(report), ['SERVER-OLD', 'SERVER-RUNS']);
       assert.match(sentenceOf(report, 'SERVER-RUNS'), /^3\.4\.14-4c25\w+ answers at 127\.0\.0\.1:/);
     });
   });
 
   it('distinguishes a port in use from one that cannot be bound', async () => {
-    await writeHistory(patient.versionDir, []);
+    await writeHistory(fixture.versionDir, []);
     await withListener('', async (port) => {
-      patient.configure(`clientPort=${port}`, 'clientPortAddress=127.0.0.1');
-      assert.deepEqual(codesOf(await patient.examine()), ['PORT-TAKEN']);
+      fixture.configure(`clientPort=${port}`, 'clientPortAddress=127.0.0.1');
+      assert.deepEqual(codesOf(await fixture.examine()), ['PORT-TAKEN']);
     });
-    patient.configure(`clientPort=${await freePort()}`, 'clientPortAddress=[::1]');
-    assert.deepEqual(codesOf(await patient.examine()), []);
-    patient.configure('clientPort=2181', 'clientPortAddress=192.0.2.1');
-    const report = await patient.examine();
+    fixture.configure(`clientPort=${await freePort()}`, 'clientPortAddress=[::1]');
+    assert.deepEqual(codesOf(await fixture.examine()), []);
+    fixture.configure('clientPort=2181', 'clientPortAddress=192.0.2.1');
+    const report = await fixture.examine();
     assert.match(sentenceOf(report, 'PORT-REFUSED'), /192\.0\.2\.1:2181: EADDRNOTAVAIL/);
   });
 });
@@ -131,9 +131,9 @@ describe('the doctor and the names of members', () => {
 
 describe('the doctor and the files of a server', () => {
   it('finds files that this user cannot access, and files with different owners', async () => {
-    await writeHistory(patient.versionDir, []);
+    await writeHistory(fixture.versionDir, []);
     const findings = new Findings();
-    const directories = { snap: patient.versionDir, log: patient.versionDir };
+    const directories = { snap: fixture.versionDir, log: fixture.versionDir };
     const isReadable = examineDirectories(
       directories,
       {
@@ -149,7 +149,7 @@ describe('the doctor and the files of a server', () => {
 
   it('finds insufficient disk space', () => {
     const findings = new Findings();
-    const directories = { snap: patient.root, log: patient.root };
+    const directories = { snap: fixture.root, log: fixture.root };
     examineDiskSpace(directories, Number.MAX_SAFE_INTEGER, 1, findings);
     assert.deepEqual(
       findings.list.map(({ code }) => code),

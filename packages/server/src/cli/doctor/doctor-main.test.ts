@@ -3,13 +3,13 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { runZabra } from '../../host/program.test-kit.ts';
-import { Patient } from './doctor.test-kit.ts';
+import { DoctorFixture } from './doctor.test-kit.ts';
 
-let patient: Patient;
+let fixture: DoctorFixture;
 beforeEach(() => {
-  patient = new Patient('standalone');
+  fixture = new DoctorFixture('standalone');
 });
-afterEach(() => patient.dispose());
+afterEach(() => fixture.dispose());
 
 async function doctor(...args: readonly string[]): Promise<{ code: number | null; out: string }> {
   const program = runZabra('doctor', ...args);
@@ -19,8 +19,8 @@ async function doctor(...args: readonly string[]): Promise<{ code: number | null
 
 describe('zabra doctor', () => {
   it('accepts an Apache directory, and reports its contents', async () => {
-    patient.configure('clientPort=0');
-    const { code, out } = await doctor(patient.configFile);
+    fixture.configure('clientPort=0');
+    const { code, out } = await doctor(fixture.configFile);
     assert.equal(code, 0, out);
     assert.match(out, /^history +zxid 0x4e, from the snapshot of 0x4b and 3 transactions$/m);
     assert.match(out, /^digest +0xb76fae9ab, 0 mismatches$/m);
@@ -28,24 +28,24 @@ describe('zabra doctor', () => {
   });
 
   it('exits with 1 for warnings and 2 for blockers, and lists the worst first', async () => {
-    patient.configure('clientPort=0', 'foo=bar');
-    const warned = await doctor(patient.configFile);
+    fixture.configure('clientPort=0', 'foo=bar');
+    const warned = await doctor(fixture.configFile);
     assert.equal(warned.code, 1);
     assert.match(
       warned.out,
       /^warning {2}KEY-UNKNOWN\n {4}Unknown key "foo"\n {4}-> correct its spelling/m,
     );
-    patient.configure('clientPort=0', 'foo=bar', 'tickTime=fast');
-    const blocked = await doctor(patient.configFile);
+    fixture.configure('clientPort=0', 'foo=bar', 'tickTime=fast');
+    const blocked = await doctor(fixture.configFile);
     assert.equal(blocked.code, 2);
     assert.match(blocked.out, /^blocker {2}KEY-BAD[^]*^warning {2}KEY-UNKNOWN/m);
     assert.match(blocked.out, /^Not ready: 1 blocker, 1 warning, 0 notes$/m);
   });
 
   it('accepts JVM flags, and prints the full report as JSON', async () => {
-    patient.configure('clientPort=0');
+    fixture.configure('clientPort=0');
     const flags = ['-Xmx2g', '-Dzookeeper.snapCount=5'];
-    const { code, out } = await doctor('--json', '--stopped', ...flags, patient.configFile);
+    const { code, out } = await doctor('--json', '--stopped', ...flags, fixture.configFile);
     assert.equal(code, 0, out);
     const report = JSON.parse(out) as Record<string, unknown>;
     assert.equal(report['schema'], 1);
@@ -68,7 +68,7 @@ describe('zabra doctor', () => {
   });
 
   it('never shows a secret', async () => {
-    patient.configure(
+    fixture.configure(
       'clientPort=0',
       'secureClientPort=0',
       'ssl.keyStore.location=/nowhere.jks',
@@ -77,7 +77,7 @@ describe('zabra doctor', () => {
       'SASLAuthenticationProvider.superPassword=hunter2',
     );
     for (const form of [['--json'], []]) {
-      const { code, out } = await doctor(...form, patient.configFile);
+      const { code, out } = await doctor(...form, fixture.configFile);
       assert.equal(code, 2);
       assert.doesNotMatch(out, /hunter2/);
     }

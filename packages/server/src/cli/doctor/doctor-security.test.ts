@@ -5,9 +5,9 @@ import {
   Authority,
   CN,
   extendedKeyUsage,
-  type Wanted,
+  type CertificateSpec,
 } from '../../io/tls/certificates.test-kit.ts';
-import type { Patient } from './doctor.test-kit.ts';
+import type { DoctorFixture } from './doctor.test-kit.ts';
 import { checkRow, MEMBER, PORT, type Row } from './finding-rows.test-kit.ts';
 
 const QUORUM_STORES = [
@@ -17,15 +17,15 @@ const QUORUM_STORES = [
 
 /** A member whose certificate an intermediate issued, and whose truststore has `trusted`. */
 function memberWith(
-  wanted: Partial<Wanted>,
+  wanted: Partial<CertificateSpec>,
   trusted: 'root' | 'intermediate' | 'other',
 ): Pick<Row, 'set' | 'lines' | 'spoil'> {
-  const spoil = (patient: Patient): void => {
+  const spoil = (fixture: DoctorFixture): void => {
     const root = new Authority('root');
     const intermediate = new Authority('intermediate', {}, root);
     const own = intermediate.issue({ subject: [[CN, 'zk']], ips: ['127.0.0.1'], ...wanted });
-    patient.write('own', own + intermediate.pem);
-    patient.write('ca', { root, intermediate, other: new Authority('other') }[trusted].pem);
+    fixture.write('own', own + intermediate.pem);
+    fixture.write('ca', { root, intermediate, other: new Authority('other') }[trusted].pem);
   };
   const lines = [PORT, ...MEMBER, 'sslQuorum=true', ...QUORUM_STORES];
   return { set: 'quorum-single', lines, spoil };
@@ -63,14 +63,14 @@ const ROWS: readonly Row[] = [
   {
     name: 'an expiring certificate under CAs that have signed each other',
     ...memberWith({}, 'root'),
-    spoil: (patient) => {
+    spoil: (fixture) => {
       const [a, b] = [new Authority('A'), new Authority('B')];
       const crossed = [
         new Authority('A', { key: a.key }, b),
         new Authority('B', { key: b.key }, a),
       ];
-      patient.write('own', a.issue({ subject: [[CN, 'zk']], ips: ['127.0.0.1'], days: [-1, 9] }));
-      patient.write('ca', crossed.map(({ pem }) => pem).join(''));
+      fixture.write('own', a.issue({ subject: [[CN, 'zk']], ips: ['127.0.0.1'], days: [-1, 9] }));
+      fixture.write('ca', crossed.map(({ pem }) => pem).join(''));
     },
     found: ['TLS-EXPIRY'],
     not: ['TLS-TRUST'],
@@ -95,10 +95,10 @@ const ROWS: readonly Row[] = [
     set: 'standalone',
     lines: [PORT],
     options: { flags: ['-Djava.security.auth.login.config==file:@ROOT@/jaas'] },
-    spoil: (patient) => {
+    spoil: (fixture) => {
       const options = 'keyTab="${user.home}/absent.keytab" principal="zookeeper/localhost@A.TEST"';
       const module = 'com.sun.security.auth.module.Krb5LoginModule';
-      patient.write('jaas', `Server { ${module} required ${options}; };`);
+      fixture.write('jaas', `Server { ${module} required ${options}; };`);
     },
     found: ['CONFIG-REFUSED'],
     // The cause is the keytab or, on a machine without it, the library.
@@ -107,10 +107,10 @@ const ROWS: readonly Row[] = [
   {
     name: 'two trusted CAs with one name',
     ...memberWith({}, 'root'),
-    spoil: (patient) => {
+    spoil: (fixture) => {
       const [old, renewed] = [new Authority('CA'), new Authority('CA')];
-      patient.write('own', old.issue({ subject: [[CN, 'zk']], ips: ['127.0.0.1'] }));
-      patient.write('ca', old.pem + renewed.pem);
+      fixture.write('own', old.issue({ subject: [[CN, 'zk']], ips: ['127.0.0.1'] }));
+      fixture.write('ca', old.pem + renewed.pem);
     },
     found: ['CONFIG-WARNING'],
     says: /several CAs named "CN=CA"/,
@@ -158,10 +158,10 @@ const ROWS: readonly Row[] = [
         'ssl.trustStore.location=/absent.pem',
       ].map((setting) => `-Dzookeeper.${setting}`),
     },
-    spoil: (patient) => {
+    spoil: (fixture) => {
       const root = new Authority('root');
-      patient.write('own', root.issue({ subject: [[CN, 'zk']], ips: ['127.0.0.1'] }));
-      patient.write('ca', root.pem + new Authority('old', { days: [-9, -1] }).pem);
+      fixture.write('own', root.issue({ subject: [[CN, 'zk']], ips: ['127.0.0.1'] }));
+      fixture.write('ca', root.pem + new Authority('old', { days: [-9, -1] }).pem);
     },
     found: ['CONFIG-WARNING'],
     says: /(?=[^]*expired or not valid yet: "CN=old")(?=[^]*refuses x509 logins: .*absent)/,

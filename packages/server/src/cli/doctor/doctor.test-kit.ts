@@ -10,7 +10,7 @@ import type { Report } from './report.ts';
 
 export const GOLDEN = path.resolve(import.meta.dirname, '../../../../../test/golden/apache-3.8.0');
 
-export class Patient {
+export class DoctorFixture {
   readonly root = fs.mkdtempSync(path.join(os.tmpdir(), 'zabra-doctor-'));
   readonly configFile = path.join(this.root, 'zoo.cfg');
   readonly dataDir = path.join(this.root, 'data');

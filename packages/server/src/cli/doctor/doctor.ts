@@ -9,7 +9,7 @@ import { exposureWarning } from '../../config/admin-settings.ts';
 import { offlineOptions } from '../../offline/offline-store.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import { controlsRoot } from '../../peer/admin-adapter.ts';
-import { checkLoneStart } from '../../peer/lone-start.ts';
+import { checkStandaloneStart } from '../../peer/standalone-start.ts';
 import { type ExaminedConfig, examineConfig } from './config-examination.ts';
 import { Findings } from './findings.ts';
 import { examineHistory } from './history-examination.ts';
@@ -115,7 +115,7 @@ class Examination {
     const history = await examineHistory(directories, options, isLive, findings);
     const { facts, state } = history;
     if (state === null) return { ...NO_DATA, history: facts };
-    this.#examineLoneStart(history.voters, state);
+    this.#examineStandaloneStart(history.voters, state);
     this.#examineAdminServer(state);
     const tree = examineTree(state, peer, findings);
     host.examineDiskSpace(directories, tree.treeBytes, peer.preAllocBytes, findings);
@@ -130,10 +130,10 @@ class Examination {
   }
 
   /** Applies the same check as the server. */
-  #examineLoneStart(voters: readonly number[] | null, { database }: ReplicatedState): void {
+  #examineStandaloneStart(voters: readonly number[] | null, { database }: ReplicatedState): void {
     const peer = this.#config.settings?.peer;
     if (peer === undefined || peer.ensemble !== null) return;
-    const evaluation = checkLoneStart(voters, database.tree.nodes, peer.mayGoOnAlone);
+    const evaluation = checkStandaloneStart(voters, database.tree.nodes, peer.mayGoOnAlone);
     if (evaluation === null) return;
     const code = evaluation.isRefused ? 'CONFIG-REFUSED' : 'CONFIG-WARNING';
     this.#findings.add(code, evaluation.sentence);

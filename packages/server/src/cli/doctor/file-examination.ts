@@ -14,7 +14,7 @@ import {
   checkFile,
   LogFileCheck,
   SnapshotFileCheck,
-  whyOutOfPlace,
+  whyOutOfSequence,
 } from '../../log/file-checks.ts';
 import { compressionOfName, WATERMARK_FILE } from '../../log/file-names.ts';
 import { isMediaError } from '../../log/media-errors.ts';
@@ -100,7 +100,7 @@ export class FileExamination {
     const check = new LogFileCheck({ isOwn, untilZxid: Infinity, recordBytesMax });
     const fault = checkFile(this.#reader, 'log', file.name, check);
     if (fault !== null) return fault;
-    if (isOwn) return next === undefined ? null : whyOutOfPlace(this.#reader, check, file, next);
+    if (isOwn) return next === undefined ? null : whyOutOfSequence(this.#reader, check, file, next);
     // The check mistakes some damage in Apache's files for a torn end, but no entry follows a real
     // torn end.
     const salvage = new SalvageReader(this.#reader, file, recordBytesMax);

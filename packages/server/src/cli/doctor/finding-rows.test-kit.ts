@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import { codesOf, Patient } from './doctor.test-kit.ts';
+import { codesOf, DoctorFixture } from './doctor.test-kit.ts';
 import type { DoctorOptions } from './doctor.ts';
 import type { FindingCode } from './findings.ts';
 
@@ -21,7 +21,7 @@ export interface Row {
   readonly set: string | null;
   readonly lines: readonly string[];
   readonly options?: Partial<DoctorOptions>;
-  readonly spoil?: (patient: Patient) => void;
+  readonly spoil?: (fixture: DoctorFixture) => void;
   /** The findings that must be reported; others are allowed. */
   readonly found: readonly FindingCode[];
   readonly not?: readonly FindingCode[];
@@ -32,13 +32,13 @@ export interface Row {
 }
 
 export async function checkRow(row: Row): Promise<void> {
-  const patient = new Patient(row.set);
+  const fixture = new DoctorFixture(row.set);
   try {
-    patient.configure(...row.lines.map((line) => line.replace('@ROOT@', patient.root)));
-    row.spoil?.(patient);
+    fixture.configure(...row.lines.map((line) => line.replace('@ROOT@', fixture.root)));
+    row.spoil?.(fixture);
     const { flags = [] } = row.options ?? {};
-    const placed = flags.map((flag) => flag.replace('@ROOT@', patient.root));
-    const report = await patient.examine({ ...row.options, flags: placed });
+    const placed = flags.map((flag) => flag.replace('@ROOT@', fixture.root));
+    const report = await fixture.examine({ ...row.options, flags: placed });
     const codes = codesOf(report);
     for (const code of row.found) assert.ok(codes.includes(code), `${code} in ${codes.join()}`);
     for (const code of row.not ?? []) assert.ok(!codes.includes(code), codes.join());
@@ -49,6 +49,6 @@ export async function checkRow(row: Row): Promise<void> {
     const sentences = report.findings.list.map(({ sentence }) => sentence);
     assert.match(sentences.join('\n'), row.says);
   } finally {
-    patient.dispose();
+    fixture.dispose();
   }
 }

@@ -6,7 +6,7 @@
 
 import { makeDirectory } from '../../config/make-directory.ts';
 import { lockData } from '../../host/data-lock.ts';
-import { EXIT_FAILED, EXIT_INVALID, sayAside } from '../terminal/exit.ts';
+import { EXIT_FAILED, EXIT_INVALID, printToStderr } from '../terminal/exit.ts';
 import { LocalEnsemble } from './local-ensemble.ts';
 import {
   BASE_PORT_MAX,
@@ -33,9 +33,11 @@ export async function runEnsemble(options: EnsembleOptions): Promise<void> {
   inData(plan, () => makeDirectory(plan.dataDirectory));
   const place = { log: plan.dataDirectory, snap: plan.dataDirectory };
   // The lock is held until the process exits or is killed.
-  await lockData(place, { log: sayAside, onLost: sayAside }).catch(({ message }: Error) => {
-    fail(`${message}; choose another --data`);
-  });
+  await lockData(place, { log: printToStderr, onLost: printToStderr }).catch(
+    ({ message }: Error) => {
+      fail(`${message}; choose another --data`);
+    },
+  );
   // This needs the lock, or it could overwrite the configuration of a running ensemble.
   const refusal = inData(plan, () => prepare(plan));
   if (refusal !== null) fail(refusal);
@@ -61,7 +63,7 @@ function run(plan: Plan): void {
     void ensemble.stop(stopCount > 1).then(() => process.exit(code));
   };
   const ensemble = new LocalEnsemble(plan, (reason) => {
-    sayAside(reason);
+    printToStderr(reason);
     stop(EXIT_FAILED);
   });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => stop(0));
@@ -74,6 +76,6 @@ function numberOf(option: string, text: string, max: number): number {
 }
 
 function fail(message: string, code: number = EXIT_INVALID): never {
-  sayAside(message);
+  printToStderr(message);
   process.exit(code);
 }

@@ -13,12 +13,12 @@ export class LocalConsole {
   #isStopping = false;
 
   /** Resolves when the console is running or has failed. Call this once the servers have data. */
-  async start(plan: Plan, say: (event: string) => void): Promise<void> {
+  async start(plan: Plan, print: (event: string) => void): Promise<void> {
     const { consolePort, servers } = plan;
     if (consolePort === null) return;
     const isFree = (await tryListen(HOST, consolePort)) === null;
     if (this.#isStopping) return;
-    if (!isFree) say(`port ${consolePort} is taken, so the console uses another port`);
+    if (!isFree) print(`port ${consolePort} is taken, so the console uses another port`);
     const args = [
       `--listen=${HOST}:${isFree ? consolePort : 0}`,
       `--history=${servers[0]?.configFile}`,
@@ -42,7 +42,7 @@ export class LocalConsole {
       child.on('error', ({ message }) => (complaint = message));
       child.on('close', (code, signal) => {
         this.address = null;
-        if (!this.#isStopping) say(`the console exited: ${complaint || (signal ?? code)}`);
+        if (!this.#isStopping) print(`the console exited: ${complaint || (signal ?? code)}`);
         resolve();
       });
     });

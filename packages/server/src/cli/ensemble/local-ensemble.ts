@@ -9,7 +9,7 @@ import fs from 'node:fs';
 import { orElse } from '../../config/attempt.ts';
 import { EXECUTABLE } from '../../host/executable.ts';
 import { askWord, parseSrvr } from '../../remote/four-letter-word.ts';
-import { say } from '../terminal/exit.ts';
+import { print } from '../terminal/exit.ts';
 import { LocalConsole } from './local-console.ts';
 import { HOST, type Plan, type PlannedServer } from './plan.ts';
 import { changes, consoleHint, hints, isServing, type ServerState, screen } from './view.ts';
@@ -36,7 +36,7 @@ export class LocalEnsemble {
   /** `onGivenUp` is called if a server cannot be started; the caller then stops the ensemble. */
   constructor(plan: Plan, onGivenUp: (reason: string) => void) {
     this.#plan = plan;
-    const onEvent = (event: string): void => this.#say(event);
+    const onEvent = (event: string): void => this.#print(event);
     this.#servers = plan.servers.map((one) => new ChildServer(one, onEvent, onGivenUp));
   }
 
@@ -45,7 +45,7 @@ export class LocalEnsemble {
     if (this.#isStopping) return;
     if (!process.stdout.isTTY) {
       const ports = this.#plan.servers.map(({ clientPort }) => clientPort).join(', ');
-      say(`starting ${this.#servers.length} servers on ${HOST}, client ports ${ports}`);
+      print(`starting ${this.#servers.length} servers on ${HOST}, client ports ${ports}`);
     }
     void this.#look();
   }
@@ -76,7 +76,7 @@ export class LocalEnsemble {
     const before = this.#states;
     this.#states = states;
     if (!process.stdout.isTTY) {
-      for (const line of changes(before, states)) say(line);
+      for (const line of changes(before, states)) print(line);
     }
     if (!this.#wasReady && states.every(isServing)) this.#onReady();
     if (process.stdout.isTTY) this.#draw();
@@ -86,22 +86,22 @@ export class LocalEnsemble {
     this.#wasReady = true;
     void this.#startConsole();
     const seconds = ((Date.now() - this.#startedMs) / 1000).toFixed(1);
-    this.#say(`all servers are serving, ${seconds} s after the start`);
+    this.#print(`all servers are serving, ${seconds} s after the start`);
     if (process.stdout.isTTY) return;
-    say(hints(this.#plan, this.#states).join('\n'));
+    print(hints(this.#plan, this.#states).join('\n'));
   }
 
   async #startConsole(): Promise<void> {
-    await this.#console.start(this.#plan, (event) => this.#say(event));
+    await this.#console.start(this.#plan, (event) => this.#print(event));
     const { address } = this.#console;
     if (process.stdout.isTTY) this.#draw();
-    else if (address !== null) say(consoleHint(address));
+    else if (address !== null) print(consoleHint(address));
   }
 
-  #say(event: string): void {
+  #print(event: string): void {
     this.#events.push(`${new Date().toTimeString().slice(0, 8)}  ${event}`);
     if (process.stdout.isTTY) this.#draw();
-    else say(event);
+    else print(event);
   }
 
   /** Redraws the screen in place, over the previous output. */
@@ -116,7 +116,7 @@ export class LocalEnsemble {
     if (text === this.#drawn) return;
     const back = this.#drawn === '' ? '' : `\u001b[${this.#drawn.split('\n').length}A\r\u001b[J`;
     this.#drawn = text;
-    say(`${back}${text}`);
+    print(`${back}${text}`);
   }
 }
 

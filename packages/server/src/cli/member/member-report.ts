@@ -12,7 +12,7 @@ import type { Survey } from '../../remote/membership/member-survey.ts';
 import { neededVoters } from '../../remote/membership/quorum-check.ts';
 import { ONE_VOTER, type Refusal } from '../../remote/membership/refusal.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
-import { say, sayAside } from '../terminal/exit.ts';
+import { print, printToStderr } from '../terminal/exit.ts';
 import { columns } from '../terminal/table.ts';
 
 export interface ReportFlags {
@@ -34,12 +34,12 @@ export class MemberReport implements ChangeListener {
   readonly #steps: Step[] = [];
   #zooCfg: readonly string[] | null = null;
   /** With JSON, the text goes to standard error. */
-  readonly say: (line: string) => void;
+  readonly print: (line: string) => void;
 
   constructor({ json = false, dryRun = false }: ReportFlags) {
     this.#isJson = json;
     this.#dryRun = dryRun;
-    this.say = json ? sayAside : say;
+    this.print = json ? printToStderr : print;
   }
 
   onStep(step: Step): void {
@@ -47,47 +47,49 @@ export class MemberReport implements ChangeListener {
     this.#steps.push(step);
     const [past, present, rest] = PHRASES[action];
     const replaced = replacedSid === null ? '' : `, in place of server ${replacedSid}`;
-    this.say(`${this.#dryRun ? `Would ${present}` : past} server ${sid}${rest}${replaced}`);
+    this.print(`${this.#dryRun ? `Would ${present}` : past} server ${sid}${rest}${replaced}`);
     const leftSid = action === 'remove' ? sid : action === 'promote' ? replacedSid : null;
     if (leftSid === null) return;
     const voters = next.members.filter(({ role }) => role === 'participant');
-    if (this.#dryRun && voters.length === 1) this.say(ONE_VOTER);
+    if (this.#dryRun && voters.length === 1) this.print(ONE_VOTER);
     if (this.#dryRun) return;
-    this.say(`Remove server ${leftSid} from the clients' connect strings, and stop it if it runs`);
+    this.print(
+      `Remove server ${leftSid} from the clients' connect strings, and stop it if it runs`,
+    );
   }
 
   onStartNeeded(sid: number, config: EnsembleConfig): void {
     this.#zooCfg = ['reconfigEnabled=true', 'standaloneEnabled=false', ...linesOf(config)];
     const verb = this.#dryRun ? 'You would then start' : 'Start';
-    this.say(
+    this.print(
       `${verb} server ${sid} with no data and ${sid} in its myid file. Copy the zoo.cfg of a ` +
         `member,\nand replace dynamicConfigFile, the member list and the keys below with:\n`,
     );
-    this.say(`${this.#zooCfg.join('\n')}\n`);
+    this.print(`${this.#zooCfg.join('\n')}\n`);
   }
 
   onWarning(text: string): void {
-    sayAside(text);
+    printToStderr(text);
   }
 
   /** After a dry run, `found` is the unchanged ensemble. */
   finish(found: Survey, request: ChangeRequest | null): void {
     const isChange = request !== null;
     if (request?.kind === 'remove' && this.#steps.length === 0) {
-      this.say(`Server ${request.sid} is not a member`);
+      this.print(`Server ${request.sid} is not a member`);
     }
     const members = membersOf(found);
     if (this.#isJson) {
       this.#printJson({ version: `0x${zxidToHex(found.config.version)}`, members, error: null });
       return;
     }
-    if (isChange && this.#steps.length === 0) say('Nothing to change');
-    if (isChange && this.#dryRun) say('Nothing was changed. The members are:');
+    if (isChange && this.#steps.length === 0) print('Nothing to change');
+    if (isChange && this.#dryRun) print('Nothing was changed. The members are:');
     process.stdout.write(tableOf(members));
   }
 
   fail({ code, message }: Refusal): void {
-    sayAside(message);
+    printToStderr(message);
     if (this.#isJson) this.#printJson({ version: null, members: null, error: { code, message } });
   }
 
@@ -95,7 +97,9 @@ export class MemberReport implements ChangeListener {
     const steps = this.#steps.map(({ action, sid, replacedSid }) => {
       return { action, id: sid, replaces: replacedSid };
     });
-    say(JSON.stringify({ dryRun: this.#dryRun, steps, zooCfg: this.#zooCfg, ...result }, null, 2));
+    print(
+      JSON.stringify({ dryRun: this.#dryRun, steps, zooCfg: this.#zooCfg, ...result }, null, 2),
+    );
   }
 }
 

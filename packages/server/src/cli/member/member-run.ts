@@ -5,13 +5,13 @@ import { isZooKeeperError } from '@zabra/client';
 import { Deadline } from '../../remote/deadline.ts';
 import { EnsembleView } from '../../remote/ensemble-view.ts';
 import { isSeen } from '../../remote/member-poll.ts';
-import { placesOf } from '../../remote/members.ts';
+import { endpointsOf } from '../../remote/members.ts';
 import type { ChangeRequest } from '../../remote/membership/change-goal.ts';
 import { changeMembers } from '../../remote/membership/member-change.ts';
 import { inspection } from '../../remote/membership/member-survey.ts';
 import { Refusal, refusalOf } from '../../remote/membership/refusal.ts';
 import { type SessionFlags, transportOf } from '../../remote/session.ts';
-import { EXIT_FAILED, EXIT_INVALID, sayAside } from '../terminal/exit.ts';
+import { EXIT_FAILED, EXIT_INVALID, printToStderr } from '../terminal/exit.ts';
 import { MemberReport, type ReportFlags } from './member-report.ts';
 
 export interface MemberFlags extends SessionFlags, ReportFlags {
@@ -28,7 +28,7 @@ export async function runMember(
   flags: MemberFlags,
 ): Promise<void> {
   const listener = new MemberReport(flags);
-  const deadline = new Deadline(flags.timeout * 1000, sayAside);
+  const deadline = new Deadline(flags.timeout * 1000, printToStderr);
   deadline.giveUpOnSignals();
   // A reader that closes the pipe must not stop a change halfway.
   process.stdout.on('error', ({ code }: NodeJS.ErrnoException) => {
@@ -63,7 +63,7 @@ export async function runMember(
 async function connect(servers: string, flags: MemberFlags, deadline: Deadline) {
   let clientPort: number;
   try {
-    clientPort = placesOf(servers)[0]?.port ?? 0;
+    clientPort = endpointsOf(servers)[0]?.port ?? 0;
     transportOf(flags);
   } catch (error) {
     throw new Refusal('INVALID', (error as Error).message);

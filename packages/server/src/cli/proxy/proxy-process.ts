@@ -12,7 +12,7 @@ import { Loop } from '../../io/loop.ts';
 import { SocketGate } from '../../io/net/socket-gate.ts';
 import { openFileMax } from '../../io/open-files.ts';
 import { type ProxyConfig, ZooKeeperProxy } from '../../proxy/proxy.ts';
-import { sayAside } from '../terminal/exit.ts';
+import { printToStderr } from '../terminal/exit.ts';
 import { memberTls } from './member-tls.ts';
 
 export interface ProxyOptions extends ProxyConfig {
@@ -47,7 +47,7 @@ export async function runProxy(options: ProxyOptions): Promise<void> {
     },
     onEvents: log,
     onExit: ({ code, reason }) => {
-      if (code !== 0) sayAside(reason);
+      if (code !== 0) printToStderr(reason);
       process.exit(code);
     },
   });

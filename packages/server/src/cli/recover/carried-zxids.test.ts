@@ -87,7 +87,7 @@ function merged(own: kit.Member, ...others: readonly kit.Member[]): Promise<unkn
     backup: null,
     acceptsLoss: false,
     confirm: () => Promise.resolve(true),
-    say: () => undefined,
+    print: () => undefined,
   });
 }
 

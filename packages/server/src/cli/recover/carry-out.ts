@@ -24,12 +24,12 @@ import { endSessions } from '../../ops/end-sessions.ts';
 import { formatEnsembleText } from '../../zab/ensemble-text.ts';
 import { recoveredHistoryId } from '../../zab/history-id.ts';
 import { copyData } from './data-copy.ts';
-import type { Places, RecoveryPlan } from './plan.ts';
+import type { RecoveryPaths, RecoveryPlan } from './plan.ts';
 import type { Survivor } from './survivor.ts';
 
 interface Order {
   readonly plan: RecoveryPlan;
-  readonly places: Places;
+  readonly places: RecoveryPaths;
   readonly settings: ServerSettings;
   readonly fences: Fences;
   readonly wallMs: number;

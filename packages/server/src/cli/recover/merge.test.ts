@@ -35,7 +35,7 @@ async function run(
     backup: null,
     acceptsLoss,
     confirm: () => Promise.resolve(true),
-    say: (part) => {
+    print: (part) => {
       text += part;
     },
   }).catch((error: Error) => assert.fail(`${text}${error.message}`));

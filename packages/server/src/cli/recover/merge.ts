@@ -38,15 +38,15 @@ export interface MergeOrder {
   readonly backup: string | null;
   readonly acceptsLoss: boolean;
   readonly confirm: (confirmation: string) => Promise<boolean>;
-  readonly say: (text: string) => void;
+  readonly print: (text: string) => void;
 }
 
 export async function merge(order: MergeOrder): Promise<void> {
-  const { settings, say } = order;
+  const { settings, print } = order;
   const { directories } = settings.edge;
   const plan = await examine(order);
   const backup = path.resolve(order.backup ?? freeBackup(directories, plan.zxid));
-  say(mergePlanText(plan, backup));
+  print(mergePlanText(plan, backup));
   if (plan.losses.length > 0 && !order.acceptsLoss) {
     throw new Error(
       'Cannot merge without loss; nothing was changed. Name more directories or backups with ' +
@@ -54,16 +54,16 @@ export async function merge(order: MergeOrder): Promise<void> {
     );
   }
   if (!(await order.confirm(plan.confirmation))) return;
-  say(`Copying the current files to "${backup}"\n`);
+  print(`Copying the current files to "${backup}"\n`);
   copyData(backup, directories, []);
-  say('Writing the merged snapshot\n');
+  print('Writing the merged snapshot\n');
   if (plan.losses.length > 0) {
     writeMergeMark(directories.snap, { ...plan, snapshotName: snapshotName(plan.zxid) });
   }
   await install(plan, order);
   removeMergeMark(directories.snap);
   const others = ', then the other members. They will copy their data from this server';
-  say(`Done. Start this server${plan.epoch === null ? '' : others}.\n`);
+  print(`Done. Start this server${plan.epoch === null ? '' : others}.\n`);
 }
 
 async function examine({ settings, places, epoch }: MergeOrder): Promise<MergePlan> {

@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { EPOCH_MAX, makeZxid } from '@zabra/protocol';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
-import { makePlan, type RecoveryPlan, type Wish } from './plan.ts';
+import { makePlan, type RecoveryPlan, type RecoveryRequest } from './plan.ts';
 import type { Survivor } from './survivor.ts';
 
-const ALONE: Wish = { keep: null, add: [], epoch: null };
+const ALONE: RecoveryRequest = { keep: null, add: [], epoch: null };
 
 function survivor(change: Partial<Survivor> = {}): Survivor {
   const lines = [1, 2, 3].map((sid) => `server.${sid}=h${sid}:1:2:participant;h${sid}:3`);
@@ -26,8 +26,8 @@ function survivor(change: Partial<Survivor> = {}): Survivor {
   };
 }
 
-function plan(wish: Partial<Wish>, change: Partial<Survivor> = {}): RecoveryPlan {
-  const made = makePlan(survivor(change), { ...ALONE, ...wish });
+function plan(request: Partial<RecoveryRequest>, change: Partial<Survivor> = {}): RecoveryPlan {
+  const made = makePlan(survivor(change), { ...ALONE, ...request });
   return typeof made === 'string' ? assert.fail(made) : made;
 }
 
@@ -68,7 +68,7 @@ describe('makePlan', () => {
     assert.equal(plan({ epoch: 7 }).zxid, makeZxid(7, 0));
   });
 
-  const refused: readonly (readonly [Partial<Wish>, RegExp])[] = [
+  const refused: readonly (readonly [Partial<RecoveryRequest>, RegExp])[] = [
     [{ keep: [1, 3] }, /--keep must name this server, 2/],
     [{ keep: [2, 4] }, /--keep names 4, which is not in the server list/],
     [{ add: ['server.2=h9:1:2;h9:3'] }, /Cannot add server 2: it is given twice/],
@@ -77,9 +77,9 @@ describe('makePlan', () => {
     [{ epoch: 6 }, /--epoch is 6, expected more than 6/],
     [{ epoch: EPOCH_MAX + 1 }, /Epoch 2097152 exceeds the maximum/],
   ];
-  for (const [wish, reason] of refused) {
-    it(`refuses ${JSON.stringify(wish)}`, () => {
-      assert.match(String(makePlan(survivor(), { ...ALONE, ...wish })), reason);
+  for (const [request, reason] of refused) {
+    it(`refuses ${JSON.stringify(request)}`, () => {
+      assert.match(String(makePlan(survivor(), { ...ALONE, ...request })), reason);
     });
   }
 

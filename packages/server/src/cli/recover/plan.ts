@@ -29,7 +29,7 @@ import {
 } from '../../zab/ensemble-text.ts';
 import type { Survivor } from './survivor.ts';
 
-export interface Places {
+export interface RecoveryPaths {
   /** zoo.cfg, absolute. */
   readonly configFile: string;
   /** The backup directory, which must not exist yet. */
@@ -38,7 +38,7 @@ export interface Places {
   readonly record: string;
 }
 
-export interface Wish {
+export interface RecoveryRequest {
   /** IDs of the current members that remain; null for this server only. */
   readonly keep: readonly number[] | null;
   /** Server lines, `server.4=...`, of members that join. */
@@ -50,14 +50,14 @@ export interface Wish {
 export type RecoveryPlan = Exclude<ReturnType<typeof makePlan>, string>;
 
 /** Returns an error message instead of a plan if the request is invalid. */
-export function makePlan(survivor: Survivor, wish: Wish) {
+export function makePlan(survivor: Survivor, request: RecoveryRequest) {
   const { ensemble, lastZxid, acceptedEpoch, currentEpoch } = survivor;
   const known = Math.max(acceptedEpoch, currentEpoch, epochOf(lastZxid));
-  const epoch = wish.epoch ?? known + EPOCH_LEAP;
+  const epoch = request.epoch ?? known + EPOCH_LEAP;
   if (epoch <= known) return `--epoch is ${epoch}, expected more than ${known}`;
   if (epoch > EPOCH_MAX) return `Epoch ${epoch} exceeds the maximum of ${EPOCH_MAX}`;
   const zxid = makeZxid(epoch, 0);
-  const members = newMembers(survivor, wish);
+  const members = newMembers(survivor, request);
   if (typeof members === 'string') return members;
   const kept = new Set(members.map((member) => member.sid));
   const lost = ensemble.members.map((member) => member.sid).filter((id) => !kept.has(id));
@@ -74,7 +74,10 @@ export function makePlan(survivor: Survivor, wish: Wish) {
   };
 }
 
-function newMembers(survivor: Survivor, { keep, add }: Wish): readonly Member[] | string {
+function newMembers(
+  survivor: Survivor,
+  { keep, add }: RecoveryRequest,
+): readonly Member[] | string {
   const { sid, ensemble } = survivor;
   const staying = keep ?? [sid];
   if (!staying.includes(sid)) return `--keep must name this server, ${sid}`;
@@ -97,7 +100,7 @@ function newMembers(survivor: Survivor, { keep, add }: Wish): readonly Member[] 
   return config?.members ?? `${error}`;
 }
 
-export function planText(plan: RecoveryPlan, places: Places): string {
+export function planText(plan: RecoveryPlan, places: RecoveryPaths): string {
   const { survivor, epoch, zxid, ensemble, lost } = plan;
   const { hi, lo } = survivor.digest;
   const all = survivor.ensemble.members.map(({ sid }) => sid).join(', ');

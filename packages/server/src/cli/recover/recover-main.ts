@@ -19,7 +19,7 @@ import { ask } from '../terminal/question.ts';
 import { carryOut } from './carry-out.ts';
 import { copyKeptHistories } from './data-copy.ts';
 import { merge } from './merge.ts';
-import { afterText, makePlan, planText, type Wish } from './plan.ts';
+import { afterText, makePlan, planText, type RecoveryRequest } from './plan.ts';
 import { claimData, examineSurvivor } from './survivor.ts';
 
 export interface RecoverCommandOptions {
@@ -100,7 +100,7 @@ async function runMerge(
       backup: options.backup ?? null,
       acceptsLoss: options.acceptLoss === true,
       confirm: (confirmation) => isConfirmed(confirmation, options.yes),
-      say: (text) => void process.stdout.write(text),
+      print: (text) => void process.stdout.write(text),
     });
   } finally {
     await lock.release();
@@ -113,12 +113,12 @@ async function runMerge(
 async function recover(
   configFile: string,
   settings: ServerSettings,
-  wish: Wish,
+  request: RecoveryRequest,
   { backup, yes }: RecoverCommandOptions,
 ): Promise<void> {
   const lock = await claimData(configFile, settings);
   try {
-    const plan = makePlan(await examineSurvivor(settings), wish);
+    const plan = makePlan(await examineSurvivor(settings), request);
     if (typeof plan === 'string') throw new ConfigError(plan);
     const dataDir = path.dirname(settings.edge.directories.snap);
     const name = zxidToHex(plan.zxid);

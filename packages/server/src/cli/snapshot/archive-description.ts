@@ -6,7 +6,7 @@ import { earlierBackupOf } from '../../offline/archive/archive-layout.ts';
 import { rangeText } from '../../offline/archive/archive-reader.ts';
 import { breakText } from '../../offline/archive/archiver.ts';
 import { hex, isMissingOrCut, pathOf, readManifest } from '../../offline/archive/manifest.ts';
-import { say } from '../terminal/exit.ts';
+import { print } from '../terminal/exit.ts';
 import { columns } from '../terminal/table.ts';
 
 /** Uses only the manifest and the file sizes; `verify` reads the contents. */
@@ -20,13 +20,13 @@ export function describeArchive(archive: string, maxAge: number | null): void {
       `${id}/${one.name}`,
     ]),
   );
-  say(columns([['zxid', 'time', 'size', 'snapshot'], ...rows], [2]));
+  print(columns([['zxid', 'time', 'size', 'snapshot'], ...rows], [2]));
   const earlier = earlierBackupOf(archive);
-  if (earlier !== null) say(`Earlier backups are in "${earlier}"`);
+  if (earlier !== null) print(`Earlier backups are in "${earlier}"`);
   for (const [index, range] of ranges.entries()) {
     const before = ranges[index - 1];
-    if (before !== undefined) say(breakText(before, range));
-    say(`Restores ${rangeText(range)}`);
+    if (before !== undefined) print(breakText(before, range));
+    print(`Restores ${rangeText(range)}`);
   }
   const short = ranges.flatMap((range) =>
     [...range.snapshots, ...range.segments]
@@ -39,5 +39,5 @@ export function describeArchive(archive: string, maxAge: number | null): void {
   const ageSeconds = Math.round((Date.now() - last.untilMs) / 1000);
   const age = `The backup was last up to date ${ageSeconds} s ago`;
   if (maxAge !== null && ageSeconds > maxAge) throw new Error(`${age}, which exceeds --max-age`);
-  say(age);
+  print(age);
 }

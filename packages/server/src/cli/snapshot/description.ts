@@ -16,7 +16,7 @@ import { directoriesOf } from '../../offline/backup/directory-backup.ts';
 import { surveyBackup } from '../../offline/backup/directory-survey.ts';
 import { loadSnapshot } from '../../offline/backup/snapshot-backup.ts';
 import { isHistory, lastChangeMs } from '../../offline/stored-history.ts';
-import { say } from '../terminal/exit.ts';
+import { print } from '../terminal/exit.ts';
 import { Progress } from '../terminal/progress.ts';
 import { columns } from '../terminal/table.ts';
 import { top } from '../tree/reading.ts';
@@ -41,28 +41,29 @@ async function describeFile(file: string): Promise<void> {
   const { state, notes } = loadSnapshot(file, { moment: null, acceptInexact: true });
   const { tree, sessions } = state.database;
   const { hi, lo, zxid } = state.digest();
-  say(`zxid         ${hex(zxid)}`);
-  say(`last change  ${timeText(lastChangeMs(tree))}`);
-  say(`digest       0x${int64Hex(hi | 0, lo | 0)}`);
-  say(`sessions     ${sessions.size}`);
-  for (const line of [...notes, '']) say(line);
+  print(`zxid         ${hex(zxid)}`);
+  print(`last change  ${timeText(lastChangeMs(tree))}`);
+  print(`digest       0x${int64Hex(hi | 0, lo | 0)}`);
+  print(`sessions     ${sessions.size}`);
+  for (const line of [...notes, '']) print(line);
   const subtree = { tree: new StoredTree(tree), root: '/' };
-  await top(subtree, LARGEST_COUNT, new Progress('Read'), (text) => say(text.trimEnd()));
+  await top(subtree, LARGEST_COUNT, new Progress('Read'), (text) => print(text.trimEnd()));
 }
 
-function describeDirectory(place: string): void {
-  const directories = directoriesOf(place);
+function describeDirectory(location: string): void {
+  const directories = directoriesOf(location);
   const { snapshots, runs, damage } = surveyBackup(directories);
   const rows = snapshots.map(({ name, heldZxid }) => {
     const { mtimeMs, size } = fs.statSync(path.join(directories.snap, name));
     return [heldZxid === ZXID_MAX ? '?' : hex(heldZxid), timeText(mtimeMs), sizeText(size), name];
   });
-  say(columns([['zxid', 'written', 'size', 'snapshot'], ...rows], [2]));
+  print(columns([['zxid', 'written', 'size', 'snapshot'], ...rows], [2]));
   for (const { firstZxid, lastZxid, firstMs, lastMs } of runs) {
     const times = `from ${timeText(firstMs)} to ${timeText(lastMs)}`;
     const zxids = `from ${hex(firstZxid)} to ${hex(lastZxid)}`;
-    say(`You can restore to any zxid ${zxids}, or to any time ${times}`);
+    print(`You can restore to any zxid ${zxids}, or to any time ${times}`);
   }
-  if (runs.length === 0) say('You can restore only to a snapshot: there are no later transactions');
+  if (runs.length === 0)
+    print('You can restore only to a snapshot: there are no later transactions');
   if (damage.length > 0) throw new Error(['Damaged:', ...damage].join('\n  '));
 }

@@ -25,22 +25,22 @@ export interface FilesFlags {
   readonly keepSessions?: boolean;
 }
 
-type Say = (line: string) => void;
+type Print = (line: string) => void;
 
 export async function restoreFiles(
   backup: string,
   { state, epoch: knownEpoch }: StoredState,
   to: string,
   flags: FilesFlags,
-  say: Say,
+  print: Print,
 ): Promise<void> {
   const directories = emptyDirectories(to);
   const dataDir = path.dirname(directories.snap);
-  const lock = await lockData(directories, { log: say, onLost: say });
+  const lock = await lockData(directories, { log: print, onLost: print });
   try {
     const askedEpoch = flags.epoch ?? null;
     const question = { backup, dataDir, zxid: state.lastProcessedZxid, knownEpoch, askedEpoch };
-    const epoch = claimEpoch(question, say);
+    const epoch = claimEpoch(question, print);
     const zxid = makeZxid(epoch, 0);
     const ended = flags.keepSessions === true ? 0 : endSessions(state, zxid);
     state.lastProcessedZxid = zxid;
@@ -49,9 +49,9 @@ export async function restoreFiles(
     const epochs = { [at(ACCEPTED_EPOCH_FILE)]: `${epoch}`, [at(CURRENT_EPOCH_FILE)]: `${epoch}` };
     replaceFiles(epochs, { flush: true });
     syncPath(directories.snap);
-    if (ended > 0) say(`Closed ${counted(ended, 'session')} and deleted their ephemerals`);
-    say(`Restored into "${directories.snap}". Repeat this on each member, then start them all`);
-    say(`The new epoch is ${epoch}. Restore all members with this epoch (--epoch ${epoch})`);
+    if (ended > 0) print(`Closed ${counted(ended, 'session')} and deleted their ephemerals`);
+    print(`Restored into "${directories.snap}". Repeat this on each member, then start them all`);
+    print(`The new epoch is ${epoch}. Restore all members with this epoch (--epoch ${epoch})`);
   } finally {
     await lock.release();
     giveToOwner(directories);

@@ -31,7 +31,7 @@ export interface EpochQuestion {
 }
 
 /** Chooses and records the epoch. Throws if the requested epoch is too low. */
-export function claimEpoch(question: EpochQuestion, say: (line: string) => void): number {
+export function claimEpoch(question: EpochQuestion, print: (line: string) => void): number {
   const { backup, dataDir, zxid, knownEpoch, askedEpoch } = question;
   const own = path.join(dataDir, RESTORE_RECORD_FILE);
   const shared = path.join(homeOf(backup), RESTORE_RECORD_FILE);
@@ -55,7 +55,7 @@ export function claimEpoch(question: EpochQuestion, say: (line: string) => void)
   }
   if (askedEpoch === null && epoch === last?.epoch) {
     const earlier = `Another member was restored at ${timeText(last.timeMs)}; using its epoch`;
-    say(`${earlier}. If the ensemble has run since then, restore again with --epoch ${next}`);
+    print(`${earlier}. If the ensemble has run since then, restore again with --epoch ${next}`);
   }
   const members = [...(last?.epoch === epoch ? last.members : []), member];
   const text = `${JSON.stringify({ epoch, zxid, timeMs: Date.now(), members })}\n`;
@@ -63,7 +63,7 @@ export function claimEpoch(question: EpochQuestion, say: (line: string) => void)
   try {
     replaceFiles({ [shared]: text }, { flush: true });
   } catch (error) {
-    say(
+    print(
       `Cannot save the new epoch (${epoch}) in "${shared}": ${(error as Error).message}. ` +
         'A later restore of the ensemble could reuse this epoch; ' +
         `to prevent that, run the later restore with --epoch ${epoch + 2 * EPOCH_LEAP}`,

@@ -8,20 +8,20 @@ import { timeText } from '../../host/time-text.ts';
 import { hex } from '../../offline/archive/manifest.ts';
 import { loadBackup } from '../../offline/backup/backup.ts';
 import { loadFileCopy } from '../../offline/backup/file-copy.ts';
-import type { Wanted } from '../../offline/backup/snapshot-backup.ts';
+import type { LoadOptions } from '../../offline/backup/snapshot-backup.ts';
 import type { StoredState } from '../../offline/stored-history.ts';
 import type { SessionFlags } from '../../remote/session.ts';
-import { say } from '../terminal/exit.ts';
+import { print } from '../terminal/exit.ts';
 import { Progress } from '../terminal/progress.ts';
 import { MovingError } from '../../subtree/comparison.ts';
 import { openTarget } from '../tree/open-tree.ts';
 import { refuseArchived } from '../tree/output-name.ts';
-import { insideFile, isExistingFile } from '../tree/place.ts';
+import { insideFile, isExistingFile } from '../tree/location.ts';
 import { StoredTree } from '../../subtree/stored-tree.ts';
 import { type CopyFlags, copy } from '../tree/writing.ts';
 import { type FilesFlags, restoreFiles } from './first-files.ts';
 
-export interface RestoreFlags extends SessionFlags, Wanted, FilesFlags, CopyFlags {
+export interface RestoreFlags extends SessionFlags, LoadOptions, FilesFlags, CopyFlags {
   readonly yes?: boolean;
   readonly fileCopy?: boolean;
   readonly logCopy?: string;
@@ -46,18 +46,19 @@ export async function restore(from: string, to: string, flags: RestoreFlags): Pr
   if (!isLive) refuseArchived(to);
   if (!isLive && flags.yes === true) {
     const why = `"${to}" has no port, and --yes applies only to running servers`;
-    say(`Warning: ${why}. Restoring into a directory`);
+    print(`Warning: ${why}. Restoring into a directory`);
   }
-  if (!isLive && !flags.counters) say('Ignoring --no-counters: it applies only to running servers');
+  if (!isLive && !flags.counters)
+    print('Ignoring --no-counters: it applies only to running servers');
   const stored = await load(file, flags);
   const { state, timeMs, notes, damage } = stored;
   const when = timeMs === null ? '' : ` (${timeText(timeMs)})`;
-  say(`Loaded "${file}" up to zxid ${hex(state.lastProcessedZxid)}${when}`);
-  for (const text of damage) say(`Warning: ${text}. This does not affect the restored state`);
-  for (const note of notes) say(note);
+  print(`Loaded "${file}" up to zxid ${hex(state.lastProcessedZxid)}${when}`);
+  for (const text of damage) print(`Warning: ${text}. This does not affect the restored state`);
+  for (const note of notes) print(note);
   if (isLive) await restoreOver(stored, root, to, flags);
   else {
-    await restoreFiles(file, stored, to, flags, say).catch((error: Error) => {
+    await restoreFiles(file, stored, to, flags, print).catch((error: Error) => {
       if (!('syscall' in error)) throw error;
       throw new Error(`Cannot restore into "${to}": ${error.message}`, { cause: error });
     });
@@ -89,8 +90,8 @@ async function restoreOver(
       brief: true,
       isHalfMoveAccepted: flags.acceptInexact === true,
     };
-    await copy(from, target, how, new Progress('Processed'), (text) => say(text.trimEnd()));
-    if (dryRun) say('This was a preview. Add --yes to apply the changes');
+    await copy(from, target, how, new Progress('Processed'), (text) => print(text.trimEnd()));
+    if (dryRun) print('This was a preview. Add --yes to apply the changes');
   } catch (error) {
     if (!(error instanceof MovingError)) throw error;
     const reason = `at the chosen time, an unfinished move had deleted a part of "${error.path}"`;

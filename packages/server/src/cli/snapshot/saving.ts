@@ -11,23 +11,28 @@ import { snapshotName } from '../../log/file-names.ts';
 import { archiveAt } from '../../offline/archive/archive-layout.ts';
 import { hex } from '../../offline/archive/manifest.ts';
 import { loadBackup } from '../../offline/backup/backup.ts';
-import type { Wanted } from '../../offline/backup/snapshot-backup.ts';
+import type { LoadOptions } from '../../offline/backup/snapshot-backup.ts';
 import { writeSnapshot } from '../../offline/backup/snapshot-output.ts';
 import { readSnapshotFile } from '../../offline/snapshot-file.ts';
 import type { StoredState } from '../../offline/stored-history.ts';
 import { Deadline } from '../../remote/deadline.ts';
 import { takeCopy } from '../../remote/recorder/following.ts';
 import { checkOutputName } from '../tree/output-name.ts';
-import { insideFile, isExistingFile, isNamedAsFile } from '../tree/place.ts';
+import { insideFile, isExistingFile, isNamedAsFile } from '../tree/location.ts';
 import { record, type ScheduleFlags } from './schedule.ts';
 
-export interface SaveFlags extends Omit<ScheduleFlags, 'schedule'>, Wanted {
+export interface SaveFlags extends Omit<ScheduleFlags, 'schedule'>, LoadOptions {
   readonly schedule?: number;
 }
 
-type Say = (line: string) => void;
+type Print = (line: string) => void;
 
-export async function save(from: string, to: string, flags: SaveFlags, say: Say): Promise<void> {
+export async function save(
+  from: string,
+  to: string,
+  flags: SaveFlags,
+  print: Print,
+): Promise<void> {
   const { schedule } = flags;
   const isStored = isExistingFile(from);
   checkOutputName(to, true);
@@ -40,9 +45,9 @@ export async function save(from: string, to: string, flags: SaveFlags, say: Say)
     refuse('--at and --timeline require a backup or a data directory, not running servers');
   }
   if (isStored && (flags.id !== undefined || flags.config !== '')) {
-    say('Ignoring --id and --config: they apply only to running servers');
+    print('Ignoring --id and --config: they apply only to running servers');
   }
-  if (!isStored && from.includes('/')) say('Ignoring the chroot: a backup holds the whole tree');
+  if (!isStored && from.includes('/')) print('Ignoring the chroot: a backup holds the whole tree');
   if (schedule !== undefined) {
     if (isStored || to === '-') refuse('--schedule needs running servers and a directory');
     await record(from, to, { ...flags, schedule });
@@ -50,15 +55,15 @@ export async function save(from: string, to: string, flags: SaveFlags, say: Say)
   }
   const { state, notes, damage } = isStored
     ? await loadBackup(from, flags)
-    : await copyOfServers(from, flags, say);
-  for (const line of [...damage.map((text) => `Warning: ${text}`), ...notes]) say(line);
+    : await copyOfServers(from, flags, print);
+  for (const line of [...damage.map((text) => `Warning: ${text}`), ...notes]) print(line);
   const zxid = state.lastProcessedZxid;
   const file = fileFor(to, zxid);
   if (file !== to && hasOtherState(file, state)) {
     refuse(`"${file}" exists with the same zxid but different data. Choose another directory`);
   }
   await writeSnapshot(file, state);
-  say(`Saved ${hex(zxid)}, ${state.database.tree.nodes.count} znodes, to "${file}"`);
+  print(`Saved ${hex(zxid)}, ${state.database.tree.nodes.count} znodes, to "${file}"`);
 }
 
 function fileFor(to: string, zxid: number): string {
@@ -78,9 +83,13 @@ function hasOtherState(file: string, state: StoredState['state']): boolean {
   return theirs !== null && (theirs.hi !== ours.hi || theirs.lo !== ours.lo);
 }
 
-async function copyOfServers(servers: string, flags: SaveFlags, say: Say): Promise<StoredState> {
-  const deadline = new Deadline(flags.timeout * 1000, say);
+async function copyOfServers(
+  servers: string,
+  flags: SaveFlags,
+  print: Print,
+): Promise<StoredState> {
+  const deadline = new Deadline(flags.timeout * 1000, print);
   deadline.giveUpOnSignals();
-  if (!servers.includes(':')) say(`There is no file "${servers}". Trying it as a server address`);
+  if (!servers.includes(':')) print(`There is no file "${servers}". Trying it as a server address`);
   return await takeCopy(servers, flags, deadline).finally(() => deadline.end());
 }

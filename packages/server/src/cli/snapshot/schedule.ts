@@ -20,7 +20,7 @@ import { Deadline } from '../../remote/deadline.ts';
 import { BackupServers } from '../../remote/recorder/backup-servers.ts';
 import type { FollowFlags } from '../../remote/recorder/following.ts';
 import { LiveRecording } from '../../remote/recorder/live-recording.ts';
-import { say } from '../terminal/exit.ts';
+import { print } from '../terminal/exit.ts';
 import { serveMetrics } from './archive-metrics.ts';
 import { SnapshotWatch } from './snapshot-watch.ts';
 import { StallWatch } from './stall-watch.ts';
@@ -44,7 +44,7 @@ export async function record(
   directory: string,
   flags: ScheduleFlags,
 ): Promise<void> {
-  const archive = await prepareDirectory(directory, say);
+  const archive = await prepareDirectory(directory, print);
   const over = new AbortController();
   let failure: string | null = null;
   const onLost = (reason: string): void => {
@@ -52,24 +52,26 @@ export async function record(
     over.abort();
   };
   const policy = { scheduleMs: flags.schedule * 1000, keep: flags.keep };
-  const lock = await lockArchive(archive, policy, { log: say, onLost }).catch((error: unknown) => {
-    throw isFull(error) ? cannotSave(directory, flags.keep, error) : error;
-  });
+  const lock = await lockArchive(archive, policy, { log: print, onLost }).catch(
+    (error: unknown) => {
+      throw isFull(error) ? cannotSave(directory, flags.keep, error) : error;
+    },
+  );
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.on(name, () => over.abort());
   // SIGHUP is not a request to stop: a terminal was closed, or a reload was intended.
   process.on('SIGHUP', () => onLost('The scheduled backup has stopped: it received SIGHUP'));
   const undo: (() => unknown)[] = [() => lock.release()];
   try {
-    const writer = await openPruned(archive, policy, say);
+    const writer = await openPruned(archive, policy, print);
     undo.push(() => writer.close());
     if (writer.tailFile !== null) {
-      say(`The backup's last log file had trailing bytes; moved them to "${writer.tailFile}"`);
+      print(`The backup's last log file had trailing bytes; moved them to "${writer.tailFile}"`);
     }
     markArchived(directory);
-    const watch = new StallWatch(flags.timeout * 1000, say);
-    const snapshots = new SnapshotWatch(writer, flags.keep, say);
+    const watch = new StallWatch(flags.timeout * 1000, print);
+    const snapshots = new SnapshotWatch(writer, flags.keep, print);
     if (flags.metrics !== undefined) {
-      const server = await serveMetrics(flags.metrics, writer.ranges, { watch, snapshots }, say);
+      const server = await serveMetrics(flags.metrics, writer.ranges, { watch, snapshots }, print);
       undo.push(() => server.close().closeAllConnections());
     }
     const servers = new BackupServers(addresses, flags);
@@ -123,11 +125,11 @@ class Schedule {
       const failure = await this.#runRecorder();
       if (failure === null) return;
       if (failure === OTHER_MEMBERS) {
-        say('The members have changed: connecting to the ensemble again');
+        print('The members have changed: connecting to the ensemble again');
         continue;
       }
       if (!this.#hasRecorded) throw new Error(failure);
-      say(`Fetching all data from the ensemble again after an error: ${failure}`);
+      print(`Fetching all data from the ensemble again after an error: ${failure}`);
       fs.rmSync(workOf(directory), { recursive: true, force: true });
       this.#hasRecorded = false;
     }
@@ -137,7 +139,7 @@ class Schedule {
   async #runRecorder(): Promise<string | null> {
     const { servers, directory, flags, policy, writer, watch } = this.#parts;
     const recording = new LiveRecording(servers, directory, flags);
-    const deadline = new Deadline(flags.timeout * 1000, say);
+    const deadline = new Deadline(flags.timeout * 1000, print);
     const giveUp = (): void => deadline.giveUp('Interrupted by a signal');
     this.#over.addEventListener('abort', giveUp);
     const timer = setInterval(() => watch.check(recording.reason), STEP_MS);
@@ -145,7 +147,7 @@ class Schedule {
       // The leader may replace the files as soon as the recorder connects.
       this.#archiveCommitted(recording);
       await recording.start(deadline).finally(() => deadline.end());
-      const failure = await this.#loop(recording, new Archiver(writer, recording, policy, say));
+      const failure = await this.#loop(recording, new Archiver(writer, recording, policy, print));
       await recording.stop();
       if (failure === null) this.#archiveCommitted(recording);
       return failure;
@@ -191,7 +193,7 @@ class Schedule {
     if (this.#isAnnounced) return;
     this.#isAnnounced = true;
     const kept = flags.keep === 0 ? 'all snapshots' : `the last ${flags.keep}`;
-    say(`Recording into "${directory}": a snapshot every ${flags.schedule} s, keeping ${kept}`);
+    print(`Recording into "${directory}": a snapshot every ${flags.schedule} s, keeping ${kept}`);
   }
 
   #archiveCommitted({ work }: LiveRecording): void {

@@ -6,14 +6,14 @@
 import process from 'node:process';
 import { type HostPort, parseHostPort } from '@zabra/protocol';
 import type { Command } from 'commander';
-import type { Wanted } from '../../offline/backup/snapshot-backup.ts';
+import type { LoadOptions } from '../../offline/backup/snapshot-backup.ts';
 import { parseMoment } from '../../offline/cut.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
-import { endWith, EXIT_FAILED, say, sayAside } from '../terminal/exit.ts';
+import { endWith, EXIT_FAILED, print, printToStderr } from '../terminal/exit.ts';
 import { parseCount, parseSeconds, refuse } from '../terminal/quantities.ts';
 import { ACCEPT_INEXACT_OPTION, CONFIG_OPTION, withSession } from '../terminal/session-options.ts';
 import { withCounters } from '../tree/counter-options.ts';
-import { sayClearly } from '../../subtree/failure.ts';
+import { rethrowWithAdvice } from '../../subtree/failure.ts';
 import { describe } from './description.ts';
 import { type RestoreFlags, restore } from './restoring.ts';
 import { type SaveFlags, save } from './saving.ts';
@@ -50,7 +50,9 @@ export function snapshotCommand(): Command {
     .description(
       'Check a backup for damage. With --at, check only the files needed for that point in time.',
     )
-    .action((backup: string, flags: Typed<Wanted>) => run(() => verify(backup, withParsed(flags))));
+    .action((backup: string, flags: Typed<LoadOptions>) =>
+      run(() => verify(backup, withParsed(flags))),
+    );
   addRestore(program);
   return withExamples(program, EXAMPLES);
 }
@@ -123,9 +125,9 @@ function addSave(program: Command): void {
       run(() => {
         for (const key of flags.schedule === undefined ? ['keep', 'metrics'] : []) {
           if (command.getOptionValueSource(key) !== 'cli') continue;
-          sayAside(`Ignoring --${key}: it applies only with --schedule`);
+          printToStderr(`Ignoring --${key}: it applies only with --schedule`);
         }
-        return save(from, to, withParsed(flags), to === '-' ? sayAside : say);
+        return save(from, to, withParsed(flags), to === '-' ? printToStderr : print);
       }),
     );
 }
@@ -151,7 +153,7 @@ function withParsed<Flags extends { readonly at?: string }>(flags: Flags) {
 }
 
 function run(work: () => Promise<void>): Promise<void> {
-  return endWith(EXIT_FAILED, () => work().catch(sayClearly));
+  return endWith(EXIT_FAILED, () => work().catch(rethrowWithAdvice));
 }
 
 function positive(text: string): number {

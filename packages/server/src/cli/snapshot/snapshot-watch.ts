@@ -18,13 +18,13 @@ type Archive = Pick<ArchiveWriter, 'directory' | 'ranges'>;
 export class SnapshotWatch {
   readonly #archive: Archive;
   readonly #keep: number;
-  readonly #say: (line: string) => void;
+  readonly #print: (line: string) => void;
   #reportedMs = -Infinity;
 
-  constructor(archive: Archive, keep: number, say: (line: string) => void) {
+  constructor(archive: Archive, keep: number, print: (line: string) => void) {
     this.#archive = archive;
     this.#keep = keep;
-    this.#say = say;
+    this.#print = print;
   }
 
   get isFailing(): boolean {
@@ -37,7 +37,7 @@ export class SnapshotWatch {
     if (performance.now() - this.#reportedMs < REPEAT_MS) return;
     this.#reportedMs = performance.now();
     const advice = failed.isRefused ? `. ${this.#diskAdvice()}` : '';
-    this.#say(
+    this.#print(
       `Warning: cannot take a snapshot, so no old data is deleted: ${failed.reason}${advice}`,
     );
   }

@@ -6,14 +6,14 @@ const REPEAT_MS = 120_000;
 
 export class StallWatch {
   readonly #stallMs: number;
-  readonly #say: (line: string) => void;
+  readonly #print: (line: string) => void;
   #recordedMs = performance.now();
   #reportedMs = -Infinity;
 
   /** A stall is reported before `timeoutMs`, when the command gives up. */
-  constructor(timeoutMs: number, say: (line: string) => void) {
+  constructor(timeoutMs: number, print: (line: string) => void) {
     this.#stallMs = Math.min(STALL_MS, timeoutMs / 2);
-    this.#say = say;
+    this.#print = print;
   }
 
   /** The time since the backup last advanced, or since the start. */
@@ -27,7 +27,7 @@ export class StallWatch {
 
   onRecorded(): void {
     if (this.#reportedMs > -Infinity)
-      this.#say(`The backup advances again after ${this.#seconds} s`);
+      this.#print(`The backup advances again after ${this.#seconds} s`);
     this.#recordedMs = performance.now();
     this.#reportedMs = -Infinity;
   }
@@ -35,7 +35,7 @@ export class StallWatch {
   check(reason: string): void {
     if (!this.isStalled || performance.now() - this.#reportedMs < REPEAT_MS) return;
     this.#reportedMs = performance.now();
-    this.#say(`Warning: the backup has not advanced for ${this.#seconds} s: ${reason}`);
+    this.#print(`Warning: the backup has not advanced for ${this.#seconds} s: ${reason}`);
   }
 
   get #seconds(): number {

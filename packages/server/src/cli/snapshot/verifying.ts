@@ -11,19 +11,19 @@ import { hex, readManifest } from '../../offline/archive/manifest.ts';
 import { checkExists, loadBackup } from '../../offline/backup/backup.ts';
 import { directoriesOf } from '../../offline/backup/directory-backup.ts';
 import { surveyBackup } from '../../offline/backup/directory-survey.ts';
-import type { Wanted } from '../../offline/backup/snapshot-backup.ts';
+import type { LoadOptions } from '../../offline/backup/snapshot-backup.ts';
 import { isHistory } from '../../offline/stored-history.ts';
-import { say } from '../terminal/exit.ts';
+import { print } from '../terminal/exit.ts';
 
-export async function verify(backup: string, wanted: Wanted): Promise<void> {
+export async function verify(backup: string, wanted: LoadOptions): Promise<void> {
   checkExists(backup);
   if (wanted.moment === null) refuseDamage(backup, damageIn(backup));
   const { state, notes, damage } = await loadBackup(backup, wanted);
   refuseDamage(backup, damage);
   const { nodes } = state.database.tree;
   const size = `${nodes.count} znodes, ${sizeText(nodes.contentBytes)}`;
-  say(`"${backup}" is intact up to ${hex(state.lastProcessedZxid)}: ${size}`);
-  for (const note of notes) say(note);
+  print(`"${backup}" is intact up to ${hex(state.lastProcessedZxid)}: ${size}`);
+  for (const note of notes) print(note);
 }
 
 function damageIn(backup: string): readonly string[] {
@@ -32,7 +32,7 @@ function damageIn(backup: string): readonly string[] {
   const ranges = readManifest(archive);
   for (const [index, range] of ranges.entries()) {
     const before = ranges[index - 1];
-    if (before !== undefined) say(breakText(before, range));
+    if (before !== undefined) print(breakText(before, range));
   }
   const earlier = earlierBackupOf(archive);
   const ofEarlier = earlier === null ? [] : damageIn(earlier);

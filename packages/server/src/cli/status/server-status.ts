@@ -19,24 +19,24 @@ import { EXIT_FAILED } from '../terminal/exit.ts';
 
 const ASK_MS_MAX = 5000;
 
-type Say = (line: string) => void;
+type Print = (line: string) => void;
 
 export async function runStatus(file: string): Promise<void> {
-  const say: Say = (line) => void process.stdout.write(`${line}\n`);
-  const found = findClients(file, say);
+  const print: Print = (line) => void process.stdout.write(`${line}\n`);
+  const found = findClients(file, print);
   if (found === null) {
-    say('Unable to find either secure or unsecure client port in any configs. Terminating.');
+    print('Unable to find either secure or unsecure client port in any configs. Terminating.');
     process.exitCode = EXIT_FAILED;
     return;
   }
   const { isSecure, host, port } = found;
-  say(`Client port found: ${port}. Client address: ${host}. Client SSL: ${isSecure}.`);
+  print(`Client port found: ${port}. Client address: ${host}. Client SSL: ${isSecure}.`);
   const mode = await modeOf(host, port, isSecure);
   if (mode !== '') {
-    say(mode);
+    print(mode);
     return;
   }
-  say('Error contacting service. It is probably not running.');
+  print('Error contacting service. It is probably not running.');
   process.exitCode = EXIT_FAILED;
 }
 
@@ -56,15 +56,15 @@ async function modeOf(host: string, port: number, isSecure: boolean): Promise<st
  */
 export function findClients(
   file: string,
-  say: Say,
+  print: Print,
 ): (ClientAddress & { readonly isSecure: boolean }) | null {
   return orComplain(() => {
     const { values } = readConfiguration([file], process.env);
     const fixed = portAddress(values, 'clientPort');
-    const own = ownLine(values, fixed === null ? say : () => {});
+    const own = ownLine(values, fixed === null ? print : () => {});
     const plain = clientAddress(values, 'clientPort', fixed, own);
     if (plain === null) {
-      say('Client port not found. Looking for secureClientPort in the static config.');
+      print('Client port not found. Looking for secureClientPort in the static config.');
     }
     const secure = portAddress(values, 'secureClientPort');
     const found = plain ?? secure ?? own?.secureClient ?? null;
@@ -74,21 +74,21 @@ export function findClients(
   });
 }
 
-function ownLine(values: ConfigValues, say: Say): Member | null {
+function ownLine(values: ConfigValues, print: Print): Member | null {
   return orComplain(() => {
     const myid = readMyid(values.get('dataDir'));
     if (myid === null) {
-      say(
+      print(
         'myid could not be determined, will not able to locate clientPort in the server configs.',
       );
       return null;
     }
     if (values.has('dynamicConfigFile')) {
-      say('Client port not found in static config file. Looking in dynamic config file.');
+      print('Client port not found in static config file. Looking in dynamic config file.');
     }
     const { members } = readEnsembleSection(values);
     const own = members?.members.find(({ sid }) => sid === myid) ?? null;
-    if (!own?.client) say('Client port not found in the server configs');
+    if (!own?.client) print('Client port not found in the server configs');
     return own;
   });
 }

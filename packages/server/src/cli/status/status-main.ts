@@ -11,11 +11,11 @@ import type { Command } from 'commander';
 import { followUp } from '../../remote/follow-up.ts';
 import { findMembers } from '../../remote/member-search.ts';
 import { askMembers } from '../../remote/member-state.ts';
-import type { MemberPlace } from '../../remote/members.ts';
+import type { MemberEndpoint } from '../../remote/members.ts';
 import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
 import { writeUnescaped } from '../terminal/escaping.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
-import { endWith, sayAside } from '../terminal/exit.ts';
+import { endWith, printToStderr } from '../terminal/exit.ts';
 import { parseCount } from '../terminal/quantities.ts';
 import { ADMIN_PORT_OPTION, withSession } from '../terminal/session-options.ts';
 import { evaluate } from '../../remote/ensemble-health.ts';
@@ -55,7 +55,7 @@ export function statusCommand(): Command {
       const isPath = place.includes('/') && !/^[^/]+:\d+\//.test(place);
       const isFile = isPath || place.endsWith('.cfg') || fs.existsSync(place);
       if (isFile && (flags.json || flags.watch)) {
-        sayAside('Ignoring --json and --watch: they need a host:port address, not a zoo.cfg');
+        printToStderr('Ignoring --json and --watch: they need a host:port address, not a zoo.cfg');
       }
       if (isFile) await (await import('./server-status.ts')).runStatus(place);
       else await endWith(EXIT_FAULTS, () => showMembers(place, flags));
@@ -64,7 +64,7 @@ export function statusCommand(): Command {
 }
 
 async function showMembers(servers: string, flags: StatusFlags): Promise<void> {
-  const isListed = (places: readonly MemberPlace[]) => places.some(({ sid }) => sid !== null);
+  const isListed = (places: readonly MemberEndpoint[]) => places.some(({ sid }) => sid !== null);
   let members = await findMembers(servers, flags);
   for (let count = 1; ; count++) {
     await reportMembers(members, flags);
@@ -78,7 +78,7 @@ async function showMembers(servers: string, flags: StatusFlags): Promise<void> {
 
 /** Queries the members, prints their state and sets the exit code. */
 export async function reportMembers(
-  members: readonly MemberPlace[],
+  members: readonly MemberEndpoint[],
   flags: StatusFlags,
 ): Promise<void> {
   const tls = wordTlsOf(flags);

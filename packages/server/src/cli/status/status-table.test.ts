@@ -10,7 +10,7 @@ const GIB = 2 ** 30;
 
 function member(sid: number, facts: Partial<MemberState> = {}): MemberState {
   return {
-    place: { sid, host: `zk${sid}`, port: 2181 },
+    endpoint: { sid, host: `zk${sid}`, port: 2181 },
     presence: 'serving',
     version: '3.9.5',
     role: sid === 2 ? 'leader' : 'follower',

@@ -24,10 +24,10 @@ const RIGHT = [4, 5, 6, 7, 8];
 export function statusTable(states: readonly MemberState[], evaluation: Evaluation): string {
   const { digest, faults, warnings, notes } = evaluation;
   const rows = states.map((state) => {
-    const { place, version, role, zxid, clientCount, watchCount, dataBytes } = state;
+    const { endpoint, version, role, zxid, clientCount, watchCount, dataBytes } = state;
     const isServing = role !== null;
     return [
-      addressOf(place),
+      addressOf(endpoint),
       version ?? '-',
       role ?? state.presence,
       isServing ? `0x${zxidToHex(zxid)}` : '-',
@@ -47,23 +47,23 @@ export function statusTable(states: readonly MemberState[], evaluation: Evaluati
 /** Without proxies, a stop disconnects all clients in the table, and nothing is added to it. */
 function effectsOfStops(states: readonly MemberState[]): string[] {
   if (!states.some(({ movableCount }) => (movableCount ?? 0) > 0)) return [];
-  return states.flatMap(({ place, clientCount, movableCount }) => {
+  return states.flatMap(({ endpoint, clientCount, movableCount }) => {
     if (clientCount === null) return [];
     const count = Math.max(0, clientCount - (movableCount ?? 0));
-    return [`A stop of ${addressOf(place)} would disconnect ${count} of ${clientCount} clients`];
+    return [`A stop of ${addressOf(endpoint)} would disconnect ${count} of ${clientCount} clients`];
   });
 }
 
 export function statusJson(states: readonly MemberState[], evaluation: Evaluation): string {
   const { digest, faults, warnings, unchecked, findings } = evaluation;
   const members = states.map((state) => {
-    const { place, version, role, zxid, clientCount, watchCount } = state;
+    const { endpoint, version, role, zxid, clientCount, watchCount } = state;
     const { dataBytes, diskFreeBytes, reason, movableCount = null } = state;
     const counts = { clientCount, movableCount, watchCount };
     const facts = { version, role, ...counts, dataBytes, diskFreeBytes, reason };
     const at = {
-      sid: place.sid,
-      address: hasAddress(place) ? addressOf(place) : null,
+      sid: endpoint.sid,
+      address: hasAddress(endpoint) ? addressOf(endpoint) : null,
       state: state.presence,
     };
     return { ...at, ...facts, zxid: `0x${zxidToHex(zxid)}`, digest: digest.get(state) ?? null };

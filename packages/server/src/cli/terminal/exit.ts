@@ -6,18 +6,18 @@ export const EXIT_FAILED = 1;
 /** The arguments are invalid. */
 export const EXIT_INVALID = 2;
 
-export function say(line: string): void {
+export function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
 /** Prints to standard error, so that the line does not mix with data on standard output. */
-export function sayAside(line: string): void {
+export function printToStderr(line: string): void {
   process.stderr.write(`${line}\n`);
 }
 
 /** Prints an error and sets the exit code. The process keeps running. */
 export function fail(line: string, exitCode = EXIT_FAILED): void {
-  sayAside(line);
+  printToStderr(line);
   process.exitCode = exitCode;
 }
 
@@ -44,7 +44,7 @@ export async function endWith(exitCode: number, run: () => unknown): Promise<voi
   try {
     await run();
   } catch (error) {
-    sayAside((error as Error).message);
+    printToStderr((error as Error).message);
     // Keep the exit code if a signal handler has already set one.
     process.exitCode ||= exitCode;
   }

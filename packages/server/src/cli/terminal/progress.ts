@@ -7,8 +7,8 @@ import process from 'node:process';
 import { counted } from '../../host/amount-text.ts';
 import type { WorkProgress } from '../../subtree/work-progress.ts';
 
-const SAY_FIRST_MS = 2000;
-const SAY_AGAIN_MS = 5000;
+const REPORT_FIRST_MS = 2000;
+const REPORT_AGAIN_MS = 5000;
 const MIB = 1 << 20;
 const EXIT_SIGNALS = { SIGINT: 130, SIGTERM: 143 } as const;
 
@@ -16,7 +16,7 @@ export class Progress implements WorkProgress {
   readonly #what: string;
   readonly #startMs = performance.now();
   readonly #abort = new AbortController();
-  #sayAtMs = this.#startMs + SAY_FIRST_MS;
+  #reportAtMs = this.#startMs + REPORT_FIRST_MS;
   #count = 0;
   #bytes = 0;
   readonly #describe = (): string => this.#text();
@@ -49,8 +49,8 @@ export class Progress implements WorkProgress {
   onWork(text: () => string): void {
     this.signal.throwIfAborted();
     const nowMs = performance.now();
-    if (nowMs < this.#sayAtMs) return;
-    this.#sayAtMs = nowMs + SAY_AGAIN_MS;
+    if (nowMs < this.#reportAtMs) return;
+    this.#reportAtMs = nowMs + REPORT_AGAIN_MS;
     process.stderr.write(`${text()}\n`);
   }
 

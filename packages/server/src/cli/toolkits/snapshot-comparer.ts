@@ -10,7 +10,7 @@ import { createInterface } from 'node:readline/promises';
 import { EXIT_INVALID_CONFIG } from '../../config/config-error.ts';
 import { readSnapshotFile } from '../../offline/snapshot-file.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
-import { fail, say } from '../terminal/exit.ts';
+import { fail, print } from '../terminal/exit.ts';
 import { subtreeTotals } from './subtree-walk.ts';
 import { parseToolkitOptions } from './toolkit-options.ts';
 
@@ -54,7 +54,7 @@ interface Limits {
 export async function runSnapshotComparer(args: readonly string[]): Promise<void> {
   const wanted = parse(args);
   if (wanted === null) return;
-  say('Successfully parsed options!');
+  print('Successfully parsed options!');
   const [left, right] = [load(wanted.left), load(wanted.right)];
   for (const layers of [left, right]) describe(layers);
   const limits = {
@@ -65,41 +65,41 @@ export async function runSnapshotComparer(args: readonly string[]): Promise<void
   };
   const depthMax = Math.max(left.length, right.length) - 1;
   const layer = (depth: number): void => {
-    say(`Analysis for depth ${depth}`);
+    print(`Analysis for depth ${depth}`);
     compare(left[depth] ?? [], right[depth] ?? [], limits);
   };
   const head =
     `Printing analysis for nodes difference larger than ${limits.bytes} bytes or node count ` +
     `difference larger than ${limits.nodes}.`;
   if (wanted.interactive !== true) {
-    say(head);
+    print(head);
     for (let depth = 0; depth <= depthMax; depth++) layer(depth);
   } else {
     let depth = 0;
     process.stdout.write(prompt(depth));
     for await (const line of createInterface({ input: process.stdin })) {
-      say(head);
+      print(head);
       depth = choose(line.trim(), depth);
       if (depth > depthMax) break;
       process.stdout.write(prompt(depth));
     }
   }
-  say('All layers compared.');
+  print('All layers compared.');
 
   function choose(word: string, depth: number): number {
     if (word.startsWith('/')) {
       compareSubtree(word, [left, right], limits);
-      say('');
+      print('');
       return depth;
     }
     const typed = /^\d{1,9}$/.test(word) ? Number(word) : -1;
     const asked = word === '' ? depth : typed;
     if (asked < 0 || asked > depthMax) {
-      say(`Depth must be in range [0, ${depthMax}]`);
+      print(`Depth must be in range [0, ${depthMax}]`);
       return depth;
     }
     layer(asked);
-    say('');
+    print('');
     return asked + 1;
   }
 }
@@ -107,7 +107,7 @@ export async function runSnapshotComparer(args: readonly string[]): Promise<void
 type Layers = readonly (readonly Node[])[];
 
 function compareSubtree(root: string, trees: readonly [Layers, Layers], limits: Limits): void {
-  say(`Analysis for node ${root}`);
+  print(`Analysis for node ${root}`);
   const name = root === '/' ? '' : root;
   const [ones = null, others = null] = trees.map((layers) => {
     const depth = layers.findIndex((nodes) => nodes.some((node) => node.path === name));
@@ -116,7 +116,7 @@ function compareSubtree(root: string, trees: readonly [Layers, Layers], limits: 
     return (layers[depth + 1] ?? []).filter(isChild);
   });
   if (ones === null && others === null) {
-    say(`Path ${root} is neither found in left tree nor right tree.`);
+    print(`Path ${root} is neither found in left tree nor right tree.`);
   } else compare(ones ?? [], others ?? [], limits);
 }
 
@@ -148,11 +148,11 @@ function load(file: string): Layers {
   const seconds = (sinceMs: number): string => ((performance.now() - sinceMs) / 1000).toFixed(6);
   const openedMs = performance.now();
   const { tree } = readSnapshotFile(file);
-  say(`Deserialized snapshot in ${path.basename(file)} in ${seconds(openedMs)} seconds`);
+  print(`Deserialized snapshot in ${path.basename(file)} in ${seconds(openedMs)} seconds`);
   const readMs = performance.now();
   const layers = layersOf(tree);
   for (const nodes of layers) nodes.sort((a, b) => (a.path < b.path ? -1 : 1));
-  say(`Processed data tree in ${seconds(readMs)} seconds`);
+  print(`Processed data tree in ${seconds(readMs)} seconds`);
   return layers;
 }
 
@@ -169,13 +169,13 @@ function layersOf(tree: DataTree): Node[][] {
 
 function describe(layers: Layers): void {
   const [root] = layers[0] ?? [];
-  say(`Node count: ${(root?.descendants ?? 0) + 1}`);
-  say(`Total size: ${root?.bytes ?? 0}`);
-  say(`Max depth: ${layers.length}`);
+  print(`Node count: ${(root?.descendants ?? 0) + 1}`);
+  print(`Total size: ${root?.bytes ?? 0}`);
+  print(`Max depth: ${layers.length}`);
   for (const [depth, nodes] of layers.entries()) {
-    say(`Count of nodes at depth ${depth}: ${nodes.length}`);
+    print(`Count of nodes at depth ${depth}: ${nodes.length}`);
   }
-  say('');
+  print('');
 }
 
 /** Both lists are sorted by path. */
@@ -184,8 +184,8 @@ function compare(left: readonly Node[], right: readonly Node[], limits: Limits):
   while (i < left.length || j < right.length) {
     const [one, other] = [left[i], right[j]];
     if (limits.isDebug && one !== undefined && other !== undefined) {
-      say(`Comparing ${one.path} to ${other.path}`);
-      say(
+      print(`Comparing ${one.path} to ${other.path}`);
+      print(
         one.path === other.path ? 'same' : one.path < other.path ? 'left is less' : 'right is less',
       );
     }
@@ -206,9 +206,9 @@ function compare(left: readonly Node[], right: readonly Node[], limits: Limits):
 function both(left: Node, right: Node, { bytes, nodes, showsFiltered }: Limits): void {
   const [size, count] = [right.bytes - left.bytes, right.descendants - left.descendants];
   if (Math.abs(size) > bytes || Math.abs(count) > nodes) {
-    say(`Node ${left.path} found in both trees. Delta: ${size} bytes, ${count} descendants`);
+    print(`Node ${left.path} found in both trees. Delta: ${size} bytes, ${count} descendants`);
   } else if (showsFiltered) {
-    say(`Filtered node ${left.path} of left size ${left.bytes}, right size ${right.bytes}`);
+    print(`Filtered node ${left.path} of left size ${left.bytes}, right size ${right.bytes}`);
   }
 }
 
@@ -216,6 +216,6 @@ function alone(side: 'left' | 'right', node: Node, limits: Limits): void {
   const { bytes, descendants } = node;
   if (bytes > limits.bytes || descendants > limits.nodes) {
     const counts = `Descendant size: ${bytes}. Descendant count: ${descendants}`;
-    say(`Node ${node.path} found only in ${side} tree. ${counts}`);
-  } else if (limits.showsFiltered) say(`Filtered ${side} node ${node.path} of size ${bytes}`);
+    print(`Node ${node.path} found only in ${side} tree. ${counts}`);
+  } else if (limits.showsFiltered) print(`Filtered ${side} node ${node.path} of size ${bytes}`);
 }

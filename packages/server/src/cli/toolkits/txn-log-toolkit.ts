@@ -13,7 +13,7 @@ import { EXIT_INVALID_CONFIG } from '../../config/config-error.ts';
 import { whyDiscontinuous } from '../../log/continuity.ts';
 import { zxidOfPayload } from '../../log/log-entry.ts';
 import { entryBytes, type TxnEntry, TxnFile } from '../../offline/txn-file.ts';
-import { EXIT_FAILED, fail, say } from '../terminal/exit.ts';
+import { EXIT_FAILED, fail, print } from '../terminal/exit.ts';
 import { parseToolkitOptions } from './toolkit-options.ts';
 import { txnText } from './txn-text.ts';
 
@@ -58,7 +58,7 @@ export async function runTxnLogToolkit(args: readonly string[]): Promise<void> {
     await recover(file, name, values.verbose === true, values.yes === true);
     return;
   }
-  say(title(file));
+  print(title(file));
   if (values.chop === true && values.zxid !== undefined) chop(file, name, BigInt(values.zxid));
   else dump(file);
 }
@@ -82,11 +82,11 @@ function dump(file: TxnFile): void {
   let count = 0;
   for (const entry of entriesOf(file)) {
     const text = txnText(entry.payload);
-    if (entry.found !== entry.wanted) say(`CRC ERROR - ${text}`);
-    say(text);
+    if (entry.found !== entry.wanted) print(`CRC ERROR - ${text}`);
+    print(text);
     count++;
   }
-  sayEnd(count);
+  printEnd(count);
 }
 
 async function recover(
@@ -101,7 +101,7 @@ async function recover(
     fail(`Recovery file ${target} already exists or not writable`);
     return;
   }
-  say(title(file));
+  print(title(file));
   const console = createInterface({ input: process.stdin });
   const answers = console[Symbol.asyncIterator]();
   let [count, fixedCount] = [0, 0];
@@ -118,21 +118,21 @@ async function recover(
       }
       isFixed = answer === 'y';
       if (isFixed) fixedCount++;
-      if (isYes) say(`CRC FIXED - ${text}`);
+      if (isYes) print(`CRC FIXED - ${text}`);
     }
-    if (isVerbose && !isYes) say(text);
+    if (isVerbose && !isYes) print(text);
     fs.writeSync(fd, entryBytes(isFixed ? entry : { ...entry, wanted: entry.found }));
   }
   console.close();
   fs.closeSync(fd);
   if (process.exitCode === 0) return;
-  sayEnd(count);
-  say(`Recovery file ${target} has been written with ${fixedCount} fixed CRC error(s)`);
+  printEnd(count);
+  print(`Recovery file ${target} has been written with ${fixedCount} fixed CRC error(s)`);
 }
 
 /** Prompts for `y`, `n` or `a`. End of input means yes, as in Apache's toolkit. */
 async function ask(text: string, answers: AsyncIterator<string>): Promise<string> {
-  say(`CRC ERROR - ${text}`);
+  print(`CRC ERROR - ${text}`);
   for (;;) {
     process.stdout.write('Would you like to fix it (Yes/No/Abort) ? ');
     const { done, value } = await answers.next();
@@ -150,24 +150,24 @@ function chop(file: TxnFile, name: string, zxid: bigint): void {
   const hex = (value: number | bigint): string => value.toString(16);
   for (const entry of entriesOf(file)) {
     if (entry.found !== entry.wanted) {
-      say(`Got exception: CRC doesn't match ${entry.found} vs ${entry.wanted}`);
+      print(`Got exception: CRC doesn't match ${entry.found} vs ${entry.wanted}`);
       break;
     }
     const at = zxidOf(entry);
     if (last >= 0 && whyDiscontinuous(last, at, ZXID_NONE) !== null) {
-      say(`There is intra-epoch gap between ${hex(last)} and ${hex(at)}`);
+      print(`There is intra-epoch gap between ${hex(last)} and ${hex(at)}`);
     }
     last = at;
     fs.writeSync(fd, entryBytes(entry));
     count++;
     if (at !== wanted) continue;
-    say(`Chopping at ${hex(zxid)} new log has ${count} records`);
+    print(`Chopping at ${hex(zxid)} new log has ${count} records`);
     fs.closeSync(fd);
     return;
   }
   fs.closeSync(fd);
   fs.rmSync(target);
-  say(`This log does not contain zxid ${hex(zxid)}`);
+  print(`This log does not contain zxid ${hex(zxid)}`);
 }
 
 function zxidOf({ payload }: TxnEntry): number {
@@ -184,6 +184,6 @@ function* entriesOf(file: TxnFile): Generator<TxnEntry> {
   }
 }
 
-function sayEnd(count: number): void {
-  if (process.exitCode !== EXIT_FAILED) say(`EOF reached after ${count} txns.`);
+function printEnd(count: number): void {
+  if (process.exitCode !== EXIT_FAILED) print(`EOF reached after ${count} txns.`);
 }

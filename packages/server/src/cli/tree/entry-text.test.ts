@@ -101,8 +101,8 @@ it('the YAML library agrees on any input that the fast reader accepts, even edit
     fc.array(edit, { maxLength: 2 }),
     async (znodes, edits) => {
       let text = await textOf(new PlainTree(znodes));
-      for (const [place, count, inserted] of edits) {
-        const at = place % text.length;
+      for (const [location, count, inserted] of edits) {
+        const at = location % text.length;
         text = text.slice(0, at) + inserted + text.slice(at + count);
       }
       const fast = readSubset(text);

@@ -8,10 +8,10 @@ import { checkOutputName } from './output-name.ts';
 
 export function exportToFile(
   subtree: Subtree,
-  place: string,
+  location: string,
   file: string,
   beforeEnd?: () => Promise<void>,
 ): Promise<void> {
   checkOutputName(file, false);
-  return writeNewFile(file, exportTree(subtree, place, new Progress('Wrote'), beforeEnd));
+  return writeNewFile(file, exportTree(subtree, location, new Progress('Wrote'), beforeEnd));
 }

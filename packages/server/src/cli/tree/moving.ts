@@ -25,7 +25,7 @@ import { hasCode } from '../../subtree/failure.ts';
 import { refuseEmptying, sparingCopies } from './move-guards.ts';
 import { TreeWriter } from '../../subtree/tree-writer.ts';
 import { Ancestors, everyChild, walk } from '../../subtree/walk.ts';
-import type { CopyFlags, Say, Target } from './writing.ts';
+import type { CopyFlags, Print, Target } from './writing.ts';
 import {
   ChangedError,
   copyOnce,
@@ -49,7 +49,7 @@ export async function move(
   to: Target,
   flags: CopyFlags,
   progress: Progress,
-  say: Say,
+  print: Print,
 ): Promise<void> {
   const { client } = from.tree;
   const marker = pathAt(from.root, `/${MOVING_NAME}`);
@@ -78,16 +78,17 @@ export async function move(
     }
     if (isResumed) await refuseOtherTarget(from, marker, to);
     if ((isResumed || isReceived) && sinceZxid === null) {
-      say('Resuming an interrupted move; no znodes will be deleted at the target\n');
+      print('Resuming an interrupted move; no znodes will be deleted at the target\n');
     }
     sinceZxid ??= (isReceived ? await client.exists(receiptOf(from)) : found)?.czxid ?? null;
     const mirror = sinceZxid === null && flags.mirror === true;
     if (mirror) await refuseUnmarkable(from, marker);
     if (mirror) await refuseEmptying(whole, to);
-    await copyOnce(source, to, { ...flags, mirror, isMove: true }, progress, say);
+    await copyOnce(source, to, { ...flags, mirror, isMove: true }, progress, print);
     if (flags.dryRun === true) return;
     const isMarked = isResumed || (await mark(from, marker, to, flags));
-    if (!isMarked) say(`Do not interrupt this move: its progress cannot be saved in "${marker}"\n`);
+    if (!isMarked)
+      print(`Do not interrupt this move: its progress cannot be saved in "${marker}"\n`);
     sinceZxid ??= client.lastZxid;
     // Of two opposite moves, the one that marks its source last sees the other's marker.
     await refuseMovingTarget(to).catch(async (error: unknown) => {
@@ -97,10 +98,10 @@ export async function move(
     hasMarked = isMarked;
     const writer = new TreeWriter(client, isMarked ? marker : null);
     const { version } = await deleteCopied(from, source, to, flags, progress, writer);
-    if (from.root !== '/') await deleteRoot(from, to, version, isMarked ? marker : null, say);
+    if (from.root !== '/') await deleteRoot(from, to, version, isMarked ? marker : null, print);
   });
   if (flags.dryRun === true) return;
-  say(`Moved "${from.root}" to "${to.root}". Do not rerun: that may overwrite the moved data\n`);
+  print(`Moved "${from.root}" to "${to.root}". Do not rerun: that may overwrite the moved data\n`);
   await withAttempts([from], () => deleteReceipt(from, to));
 }
 
@@ -127,7 +128,7 @@ async function deleteRoot(
   to: Target,
   version: number,
   marker: string | null,
-  say: Say,
+  print: Print,
 ): Promise<void> {
   const { client } = from.tree;
   const deletes = [
@@ -142,7 +143,7 @@ async function deleteRoot(
     // Servers that are full, a quota or an ACL may allow only the deletes.
     if (!RECEIPT_REFUSALS.some((code) => hasCode(error, code))) throw error;
     const advice = 'The move continues, but do not repeat it: that could overwrite the moved data';
-    say(`Cannot create the progress marker "${path}". ${advice}\n`);
+    print(`Cannot create the progress marker "${path}". ${advice}\n`);
     await client.multi(deletes);
   }
 }

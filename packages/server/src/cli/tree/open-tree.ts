@@ -9,11 +9,11 @@ import { orElse } from '../../config/attempt.ts';
 import { loadBackup } from '../../offline/backup/backup.ts';
 import { isHistory } from '../../offline/stored-history.ts';
 import { openSession, type SessionFlags } from '../../remote/session.ts';
-import { sayAside } from '../terminal/exit.ts';
+import { printToStderr } from '../terminal/exit.ts';
 import { Progress } from '../terminal/progress.ts';
 import { hasExportHeader, readExport } from '../../subtree/export-file.ts';
 import { LiveTree } from '../../subtree/live-tree.ts';
-import { type Place, parsePlace } from './place.ts';
+import { type TreeLocation, parseLocation } from './location.ts';
 import { StoredTree } from '../../subtree/stored-tree.ts';
 import type { Subtree, TreeSource } from '../../subtree/znode.ts';
 
@@ -29,12 +29,15 @@ export async function openSubtree(
   flags: SourceFlags,
   readsAcls = true,
 ): Promise<Subtree> {
-  const place = parsePlace(text);
-  if (place.file !== '') return { tree: await openFile(place.file, flags), root: place.path };
+  const location = parseLocation(text);
+  if (location.file !== '')
+    return { tree: await openFile(location.file, flags), root: location.path };
   if (orElse(false, () => fs.statSync(text).isFile())) {
-    sayAside(`Reading "${text}" as a znode on ${place.servers}. For the file, pass "${text}:/"`);
+    printToStderr(
+      `Reading "${text}" as a znode on ${location.servers}. For the file, pass "${text}:/"`,
+    );
   }
-  return { tree: await openLive(place, flags, readsAcls), root: place.path };
+  return { tree: await openLive(location, flags, readsAcls), root: location.path };
 }
 
 /** Throws if the location is not writable. */
@@ -42,14 +45,15 @@ export async function openTarget(
   text: string,
   flags: SessionFlags,
 ): Promise<Subtree & { readonly tree: LiveTree }> {
-  const place = parsePlace(text);
-  if (place.file === '') return { tree: await openLive(place, flags, true), root: place.path };
+  const location = parseLocation(text);
+  if (location.file === '')
+    return { tree: await openLive(location, flags, true), root: location.path };
   throw new Error(
     `Cannot write to "${text}": it is a file, expected servers such as zk1:2181/path`,
   );
 }
 
-async function openLive({ servers }: Place, flags: SessionFlags, readsAcls: boolean) {
+async function openLive({ servers }: TreeLocation, flags: SessionFlags, readsAcls: boolean) {
   const client = await openSession(servers, flags);
   try {
     // Sync, so that earlier commands' writes are visible on whichever member this is.
@@ -75,7 +79,7 @@ async function openFile(file: string, { acceptInexact }: SourceFlags): Promise<T
   if (isSnapshot || (isHistory(file) && !hasExportHeader(head))) {
     const wanted = { moment: null, acceptInexact, isTreeOnly: true };
     const { state, notes, damage } = await loadBackup(file, wanted);
-    for (const note of [...damage, ...notes]) sayAside(note);
+    for (const note of [...damage, ...notes]) printToStderr(note);
     return new StoredTree(state.database.tree);
   }
   return await readText(chunksOf(file));

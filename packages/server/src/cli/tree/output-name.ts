@@ -12,7 +12,7 @@ import {
 } from '../../log/file-names.ts';
 import { MARK_FILE } from '../../offline/archive/archive-layout.ts';
 import { isConfiguration } from '../../offline/stored-history.ts';
-import { ADDRESS } from './place.ts';
+import { ADDRESS } from './location.ts';
 
 /** Only a server's directory has these files. */
 const SERVER_MARKS = [CURRENT_EPOCH_FILE, WATERMARK_FILE, LOG_MARK];

@@ -12,7 +12,7 @@ import { columns } from '../terminal/table.ts';
 import { differences, lasting, withoutSystemZnode } from '../../subtree/comparison.ts';
 import { indentJson } from '../../subtree/json-layout.ts';
 import { Ancestors, everyChild, walk } from '../../subtree/walk.ts';
-import type { Say } from './writing.ts';
+import type { Print } from './writing.ts';
 import { withOpenAcls } from '../../subtree/written-tree.ts';
 import { pathAt, type Subtree, type Znode } from '../../subtree/znode.ts';
 
@@ -28,7 +28,7 @@ export interface ListFlags {
 /**
  * Lists names, or paths relative to the location. `after` is the last name of the previous page.
  */
-export async function list(subtree: Subtree, flags: ListFlags, say: Say): Promise<void> {
+export async function list(subtree: Subtree, flags: ListFlags, print: Print): Promise<void> {
   const { after, limit, long = false, recursive = false } = flags;
   let count = 0;
   const children: typeof everyChild = (visit) => {
@@ -41,7 +41,7 @@ export async function list(subtree: Subtree, flags: ListFlags, say: Say): Promis
     const names = there(subtree, znode)
       .children.filter((name) => name > after)
       .toSorted();
-    for (const name of names.slice(0, limit)) say(`${name}\n`);
+    for (const name of names.slice(0, limit)) print(`${name}\n`);
     return;
   }
   for await (const { path, found } of walk([subtree], children)) {
@@ -49,7 +49,7 @@ export async function list(subtree: Subtree, flags: ListFlags, say: Say): Promis
     if (path === '') there(subtree, znode);
     if (path === '' || znode === null) continue;
     if (count++ >= limit) return;
-    say(long ? `${longLine(znode)}  ${path.slice(1)}\n` : `${path.slice(1)}\n`);
+    print(long ? `${longLine(znode)}  ${path.slice(1)}\n` : `${path.slice(1)}\n`);
   }
 }
 
@@ -88,7 +88,7 @@ export interface FindFlags {
   readonly long?: boolean;
 }
 
-export async function find(subtree: Subtree, flags: FindFlags, say: Say): Promise<void> {
+export async function find(subtree: Subtree, flags: FindFlags, print: Print): Promise<void> {
   const { name, kind, larger = -1, newer, long = false } = flags;
   const pattern = name === undefined ? null : globPattern(name);
   const sinceMs = newer === undefined ? -1 : Date.now() - newer * 1000;
@@ -103,7 +103,7 @@ export async function find(subtree: Subtree, flags: FindFlags, say: Say): Promis
       znode.mtimeMs >= sinceMs;
     if (!isFound) continue;
     const at = pathAt(subtree.root, path);
-    say(long ? `${longLine(znode)}  ${at}\n` : `${at}\n`);
+    print(long ? `${longLine(znode)}  ${at}\n` : `${at}\n`);
   }
 }
 
@@ -123,7 +123,7 @@ export async function grep(
   pattern: string,
   subtree: Subtree,
   { ignoreCase = false, files = false }: GrepFlags,
-  say: Say,
+  print: Print,
 ): Promise<boolean> {
   const flags = ignoreCase ? 'iu' : 'u';
   const wanted = attempt(`Cannot search for "${pattern}"`, () => new RegExp(pattern, flags));
@@ -137,7 +137,7 @@ export async function grep(
     for (const line of lines.filter((text) => wanted.test(text))) {
       isFound = true;
       const at = pathAt(subtree.root, path);
-      say(files ? `${at}\n` : `${at}: ${plain(line)}\n`);
+      print(files ? `${at}\n` : `${at}: ${plain(line)}\n`);
       if (files) break;
     }
   }
@@ -168,7 +168,7 @@ export async function top(
   subtree: Subtree,
   limit: number,
   progress: Progress,
-  say: Say,
+  print: Print,
 ): Promise<void> {
   const above = new Ancestors<Family>();
   let families: Family[] = [];
@@ -196,15 +196,15 @@ export async function top(
   }
   for (const family of above.left(null)) leave(family);
   const at = ({ path }: { readonly path: string }): string => pathAt(subtree.root, path);
-  say(`${counted(count, 'znode')}, ${sizeText(bytes)} of data\n\n`);
+  print(`${counted(count, 'znode')}, ${sizeText(bytes)} of data\n\n`);
   const one = largest(znodes).map((znode) => [sizeText(znode.bytes), at(znode)]);
-  say(columns([['data', 'largest znodes'], ...one], [0]));
+  print(columns([['data', 'largest znodes'], ...one], [0]));
   const many = largest(families).map((family) => [
     sizeText(family.bytes),
     family.childCount.toLocaleString('en'),
     at(family),
   ]);
-  say(`\n${columns([['data', 'children', 'parents with the most data'], ...many], [0, 1])}`);
+  print(`\n${columns([['data', 'children', 'parents with the most data'], ...many], [0, 1])}`);
 }
 
 /** Prints one line per difference, and returns whether there were any. */
@@ -212,12 +212,12 @@ export async function diff(
   from: Subtree,
   to: Subtree,
   progress: Progress,
-  say: Say,
+  print: Print,
 ): Promise<boolean> {
   let isDifferent = false;
-  const tell = (line: string): void => {
+  const show = (line: string): void => {
     isDifferent = true;
-    say(`${line}\n`);
+    print(`${line}\n`);
   };
   const subtrees = [from, to].map(withOpenAcls).map(withoutSystemZnode);
   for await (const { path, found } of walk(subtrees, everyChild, progress.signal)) {
@@ -229,11 +229,11 @@ export async function diff(
       there(to, other);
     }
     if (one === null && other === null) continue;
-    if (other === null) tell(`- ${name}`);
-    else if (one === null) tell(`+ ${name}`);
+    if (other === null) show(`- ${name}`);
+    else if (one === null) show(`+ ${name}`);
     else {
       const what = differences(one, other);
-      if (what.length > 0) tell(`~ ${name}  ${what.join(', ')}`);
+      if (what.length > 0) show(`~ ${name}  ${what.join(', ')}`);
     }
   }
   return isDifferent;

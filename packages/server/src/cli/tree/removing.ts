@@ -6,14 +6,18 @@ import { counted, sizeText } from '../../host/amount-text.ts';
 import { countSubtree, removeSubtree } from '../../subtree/tree-removal.ts';
 import { Progress } from '../terminal/progress.ts';
 import { ask } from '../terminal/question.ts';
-import type { Say, Target } from './writing.ts';
+import type { Print, Target } from './writing.ts';
 
 export interface RemoveFlags {
   readonly dryRun?: boolean;
   readonly yes?: boolean;
 }
 
-export async function remove({ tree, root }: Target, flags: RemoveFlags, say: Say): Promise<void> {
+export async function remove(
+  { tree, root }: Target,
+  flags: RemoveFlags,
+  print: Print,
+): Promise<void> {
   // By default, V8 lets the garbage of the requests grow to several times the live data.
   v8.setFlagsFromString('--semi-space-growth-factor=1');
   v8.setFlagsFromString('--heap-growing-percent=20');
@@ -22,17 +26,17 @@ export async function remove({ tree, root }: Target, flags: RemoveFlags, say: Sa
   const found = await countSubtree(client, root, counting);
   const { znodeCount, ephemeralCount, dataBytes } = found;
   const amount = `${counted(znodeCount, 'znode')} with ${sizeText(dataBytes)} of data`;
-  say(`${flags.dryRun ? 'Would delete' : 'Found'} ${amount} in "${root}" on ${client.server}\n`);
+  print(`${flags.dryRun ? 'Would delete' : 'Found'} ${amount} in "${root}" on ${client.server}\n`);
   if (ephemeralCount > 0) {
     const risk = 'Running clients may use them as locks or registrations';
-    say(`This includes ${counted(ephemeralCount, 'ephemeral')}. ${risk}\n`);
+    print(`This includes ${counted(ephemeralCount, 'ephemeral')}. ${risk}\n`);
   }
   if (flags.dryRun === true) return;
   if (flags.yes !== true) await confirm(counting.signal);
   counting.signal.throwIfAborted();
   const deleting = new Progress('Deleted');
   const { deletedCount, isComplete } = await removeSubtree(client, found, deleting);
-  say(`${counted(deletedCount, 'znode')} deleted, in ${deleting.seconds} s\n`);
+  print(`${counted(deletedCount, 'znode')} deleted, in ${deleting.seconds} s\n`);
   if (isComplete) return;
   const reason = 'clients have created znodes there since the count, and these are kept';
   const remedy = 'Stop those clients, and run the command again';

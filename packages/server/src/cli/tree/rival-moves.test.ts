@@ -84,8 +84,8 @@ it('an unfinished move protects its target from a recreated source', async () =>
     const killed = hookedClient(client, () =>
       left-- <= 0 ? Promise.reject(new Error('killed')) : Promise.resolve(),
     );
-    const say = (text: string): void => void (said += text);
-    await move(at(from, killed), at(to, killed), { mirror: true }, progress, say).catch(silent);
+    const print = (text: string): void => void (said += text);
+    await move(at(from, killed), at(to, killed), { mirror: true }, progress, print).catch(silent);
     if (said.includes('Moved') || (await client.exists(from)) !== null) continue;
     await client.create(from);
     await client.create(`${from}/b`, 'new');

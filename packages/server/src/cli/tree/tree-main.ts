@@ -1,6 +1,6 @@
 /**
  * `zabra tree`: lists, searches, compares, copies and deletes znodes on Zabra or Apache servers, in
- * snapshots and in export files. `place.ts` describes the syntax of locations.
+ * snapshots and in export files. `location.ts` describes the syntax of locations.
  */
 
 // oxlint-disable import/max-dependencies -- it connects every subcommand to its implementation
@@ -15,15 +15,15 @@ import { parseBytes, parseCount, parseSeconds } from '../terminal/quantities.ts'
 import { ACCEPT_INEXACT_OPTION, repeated, withSession } from '../terminal/session-options.ts';
 import { withCounters } from './counter-options.ts';
 import { exportToFile } from './exporting.ts';
-import { sayClearly } from '../../subtree/failure.ts';
+import { rethrowWithAdvice } from '../../subtree/failure.ts';
 import { LiveTree } from '../../subtree/live-tree.ts';
 import { move } from './moving.ts';
 import { openSubtree, openTarget, type SourceFlags } from './open-tree.ts';
-import { placeOfFile } from './place.ts';
+import { locationOfFile } from './location.ts';
 import type { FindFlags, GrepFlags, ListFlags } from './reading.ts';
 import { diff, find, get, grep, list, top } from './reading.ts';
 import { type RemoveFlags, remove } from './removing.ts';
-import { tellWatchers, watch } from './watching.ts';
+import { printWatchers, watch } from './watching.ts';
 import { type CopyFlags, copy, guardAgainstMoves, put } from './writing.ts';
 import type { Subtree } from '../../subtree/znode.ts';
 
@@ -36,7 +36,7 @@ const WRITING: readonly string[] = ['cp', 'import', 'mv', 'put', 'rm'];
 type Flags<T = unknown> = SessionFlags & T;
 type TwoFlags<T = unknown> = Flags<T> & { readonly toAuth: readonly string[] };
 
-const say = (text: string): void => void process.stdout.write(text);
+const print = (text: string): void => void process.stdout.write(text);
 
 const LOCATIONS = `Locations:
   zk1:2181,zk2:2181/path  a path on running servers
@@ -83,33 +83,33 @@ function addReading(program: Command): void {
         .argParser(parseCount)
         .default(Number.POSITIVE_INFINITY, 'all'),
     )
-    .action((place: string, flags: Flags<ListFlags>) => {
-      return look(place, flags, (subtree) => list(subtree, flags, say));
+    .action((location: string, flags: Flags<ListFlags>) => {
+      return look(location, flags, (subtree) => list(subtree, flags, print));
     });
   withSession(program.command('get <location>'))
     .description('Print the raw data of a znode')
     .option('--text', 'Decompress the data if it is compressed, and pretty-print JSON')
-    .action((place: string, flags: Flags<{ readonly text?: boolean }>) => {
-      return look(place, flags, (subtree) => get(subtree, flags.text === true));
+    .action((location: string, flags: Flags<{ readonly text?: boolean }>) => {
+      return look(location, flags, (subtree) => get(subtree, flags.text === true));
     });
   withSession(program.command('export <location> [file]'))
     .description('Export a subtree as YAML, to a file or standard output')
     .option(...ACCEPT_INEXACT_OPTION)
-    .action((place: string, file: string | undefined, flags: SourceFlags) => {
+    .action((location: string, file: string | undefined, flags: SourceFlags) => {
       const write = async (subtree: Subtree): Promise<void> => {
-        await exportToFile(subtree, place, file ?? '-', await guardAgainstMoves(subtree));
+        await exportToFile(subtree, location, file ?? '-', await guardAgainstMoves(subtree));
       };
       const acceptInexact = flags.acceptInexact === true;
-      return look(place, flags, write, { readsAcls: true, acceptInexact });
+      return look(location, flags, write, { readsAcls: true, acceptInexact });
     });
   withSession(program.command('watch <location>'))
     .description('Print each change in a subtree until interrupted')
-    .action((place: string, flags: Flags) => {
-      return run(() => using(openTarget(place, flags), (target) => watch(target, say)));
+    .action((location: string, flags: Flags) => {
+      return run(() => using(openTarget(location, flags), (target) => watch(target, print)));
     });
   withSession(program.command('watchers <location>'))
     .description('List the clients that watch a znode or its descendants')
-    .action((place: string, flags: Flags) => run(() => tellWatchers(place, flags, say)));
+    .action((location: string, flags: Flags) => run(() => printWatchers(location, flags, print)));
 }
 
 const KINDS = ['persistent', 'ephemeral', 'container', 'ttl'];
@@ -126,31 +126,33 @@ function addSearching(program: Command): void {
       parseSeconds,
     )
     .option('-l, --long', 'Also show kind, size, child count, version and modification time')
-    .action((place: string, flags: Flags<FindFlags>) => {
-      return look(place, flags, (subtree) => find(subtree, flags, say));
+    .action((location: string, flags: Flags<FindFlags>) => {
+      return look(location, flags, (subtree) => find(subtree, flags, print));
     });
   withSession(program.command('grep <pattern> <location>'))
     .description('Search znode data, including compressed data, for a regular expression')
     .option('-i, --ignore-case', 'Ignore case')
     .option('-l, --files', 'Print only the paths of matching znodes')
-    .action((pattern: string, place: string, flags: Flags<GrepFlags>) => {
+    .action((pattern: string, location: string, flags: Flags<GrepFlags>) => {
       const search = async (subtree: Subtree): Promise<void> => {
-        if (!(await grep(pattern, subtree, flags, say))) process.exitCode = EXIT_OTHERWISE;
+        if (!(await grep(pattern, subtree, flags, print))) process.exitCode = EXIT_OTHERWISE;
       };
-      return look(place, flags, search, { exitCode: EXIT_TROUBLE });
+      return look(location, flags, search, { exitCode: EXIT_TROUBLE });
     });
   withSession(program.command('top <location>'))
     .description('List the largest znodes, and the parents whose children hold the most data')
     .option('--limit <count>', 'Number of znodes in each list', parseCount, 10)
-    .action((place: string, flags: Flags<{ readonly limit: number }>) => {
-      return look(place, flags, (subtree) => top(subtree, flags.limit, new Progress('Read'), say));
+    .action((location: string, flags: Flags<{ readonly limit: number }>) => {
+      return look(location, flags, (subtree) =>
+        top(subtree, flags.limit, new Progress('Read'), print),
+      );
     });
   withSession(program.command('diff <from> <to>'))
     .description('Compare two subtrees; exit with 1 if they differ')
     .addOption(toAuthOption())
     .action((from: string, to: string, flags: TwoFlags) => {
       const compare = async (one: Subtree, other: Subtree): Promise<void> => {
-        const isDifferent = await diff(one, other, new Progress('Compared'), say);
+        const isDifferent = await diff(one, other, new Progress('Compared'), print);
         if (isDifferent) process.exitCode = EXIT_OTHERWISE;
       };
       const both = (one: Subtree): Promise<void> => {
@@ -164,16 +166,18 @@ function addSearching(program: Command): void {
 function addWriting(program: Command): void {
   withSession(program.command('put <location> [file]'))
     .description('Set the data of a znode from a file or standard input')
-    .action((place: string, file: string | undefined, flags: Flags) => {
-      return run(() => using(openTarget(place, flags), (target) => put(target, file ?? '-')));
+    .action((location: string, file: string | undefined, flags: Flags) => {
+      return run(() => using(openTarget(location, flags), (target) => put(target, file ?? '-')));
     });
   withSession(program.command('rm <location>'))
     .summary('Delete a znode and its descendants')
     .description('Count a znode and its descendants, ask for confirmation, and delete them')
     .option('--dry-run', 'Count the znodes and check the permissions, without deleting')
     .option('--yes', 'Delete without asking')
-    .action((place: string, flags: Flags<RemoveFlags>) => {
-      return run(() => using(openTarget(place, flags), (target) => remove(target, flags, say)));
+    .action((location: string, flags: Flags<RemoveFlags>) => {
+      return run(() =>
+        using(openTarget(location, flags), (target) => remove(target, flags, print)),
+      );
     });
   withCopying(program.command('cp <from> <to>'))
     .description('Copy a subtree, except its ephemeral znodes')
@@ -187,7 +191,7 @@ function addWriting(program: Command): void {
     )
     .option(...ACCEPT_INEXACT_OPTION)
     .action((file: string, to: string, flags: TwoFlags<CopyFlags>) => {
-      return copyTo(placeOfFile(file), to, flags);
+      return copyTo(locationOfFile(file), to, flags);
     });
   withCopying(program.command('mv <from> <to>'))
     .description('Move a subtree: copy it, then delete the source')
@@ -195,7 +199,7 @@ function addWriting(program: Command): void {
       return run(() =>
         using(openTarget(from, flags), (one) =>
           using(openTarget(to, ofSecond(flags)), (other) => {
-            return move(one, other, flags, new Progress('Processed'), say);
+            return move(one, other, flags, new Progress('Processed'), print);
           }),
         ),
       );
@@ -220,7 +224,7 @@ function copyTo(from: string, to: string, flags: TwoFlags<CopyFlags>): Promise<v
   return run(() =>
     using(openSubtree(from, flags), (one) =>
       using(openTarget(to, ofSecond(flags)), (other) => {
-        return copy(one, other, flags, new Progress('Processed'), say);
+        return copy(one, other, flags, new Progress('Processed'), print);
       }),
     ),
   );
@@ -232,7 +236,7 @@ function ofSecond(flags: TwoFlags): SessionFlags {
 }
 
 function look(
-  place: string,
+  location: string,
   flags: SessionFlags,
   work: (subtree: Subtree) => Promise<void>,
   { readsAcls = false, exitCode = EXIT_FAILED, acceptInexact = true } = {},
@@ -242,7 +246,7 @@ function look(
     sayLocked(subtree);
   };
   return run(
-    () => using(openSubtree(place, { ...flags, acceptInexact }, readsAcls), looking),
+    () => using(openSubtree(location, { ...flags, acceptInexact }, readsAcls), looking),
     exitCode,
   );
 }
@@ -259,7 +263,7 @@ function sayLocked({ tree, root }: Subtree): void {
 }
 
 function run(work: () => Promise<void>, exitCode = EXIT_FAILED): Promise<void> {
-  return endWith(exitCode, () => work().catch(sayClearly));
+  return endWith(exitCode, () => work().catch(rethrowWithAdvice));
 }
 
 /** Closes the tree even if the work fails. */

@@ -11,13 +11,13 @@ import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
 import { parseCons } from '../../remote/word-lists.ts';
 import { fail } from '../terminal/exit.ts';
 import { columns } from '../terminal/table.ts';
-import { parsePlace } from './place.ts';
-import type { Say, Target } from './writing.ts';
+import { parseLocation } from './location.ts';
+import type { Print, Target } from './writing.ts';
 
 const ASK_MS_MAX = 5000;
 
 /** Runs until the process is interrupted. */
-export async function watch({ tree, root }: Target, say: Say): Promise<void> {
+export async function watch({ tree, root }: Target, print: Print): Promise<void> {
   const events = await tree.client.addWatch(root, { recursive: true });
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => void events.close());
   const stopListening = tree.client.onState((state, reason) => {
@@ -27,14 +27,18 @@ export async function watch({ tree, root }: Target, say: Say): Promise<void> {
   process.stderr.write(`Watching "${root}" and its descendants; press Ctrl-C to stop\n`);
   for await (const { type, path, zxid } of events) {
     const when = zxid < 0n ? '' : `  0x${zxid.toString(16)}`;
-    say(`${new Date().toISOString()}  ${type.replace('Node', '').padEnd(15)}  ${path}${when}\n`);
+    print(`${new Date().toISOString()}  ${type.replace('Node', '').padEnd(15)}  ${path}${when}\n`);
   }
   stopListening();
 }
 
 /** Each member has its own watches, so all are queried. */
-export async function tellWatchers(text: string, flags: SessionFlags, say: Say): Promise<void> {
-  const { servers, path } = parsePlace(text);
+export async function printWatchers(
+  text: string,
+  flags: SessionFlags,
+  print: Print,
+): Promise<void> {
+  const { servers, path } = parseLocation(text);
   if (servers === '') throw new Error(`Cannot list the watchers of "${text}": it is a file`);
   const tls = wordTlsOf(flags);
   const rows: string[][] = [];
@@ -57,7 +61,7 @@ export async function tellWatchers(text: string, flags: SessionFlags, say: Say):
       rows.push([at, clients.get(session) ?? '-', session, addressOf(member)]);
     }
   }
-  say(columns([['path', 'client', 'session', 'member'], ...rows.toSorted()]));
+  print(columns([['path', 'client', 'session', 'member'], ...rows.toSorted()]));
 }
 
 /** Parses `wchp`: each path is on its own line, followed by its sessions, indented by a tab. */

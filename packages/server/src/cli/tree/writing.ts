@@ -26,7 +26,7 @@ import { type Copied, type ReadZnode, TreeCopy } from '../../subtree/tree-copy.t
 import { TreeWriter } from '../../subtree/tree-writer.ts';
 import { pathAt, type Subtree } from '../../subtree/znode.ts';
 
-export type Say = (text: string) => void;
+export type Print = (text: string) => void;
 export type Target = Subtree & { readonly tree: LiveTree };
 
 export interface CopyFlags {
@@ -84,13 +84,13 @@ export async function copy(
   to: Target,
   flags: CopyFlags,
   progress: Progress,
-  say: Say,
+  print: Print,
 ): Promise<void> {
   if (from.tree instanceof LiveTree) await refuseNested(from as Target, to, flags);
   const checkUnmoved = flags.isHalfMoveAccepted === true ? null : await guardAgainstMoves(from);
   const live = from.tree instanceof LiveTree ? (from as Target) : null;
   const source = { ...withoutSystemZnode(from), live };
-  await withAttempts([to], () => copyOnce(source, to, flags, progress, say));
+  await withAttempts([to], () => copyOnce(source, to, flags, progress, print));
   await checkUnmoved?.();
 }
 
@@ -131,7 +131,7 @@ export async function copyOnce(
   to: Target,
   flags: CopyFlags,
   progress: Progress,
-  say: Say,
+  print: Print,
 ): Promise<void> {
   const { dryRun = false, mirror = false, brief = false, counters = true } = flags;
   const { client } = to.tree;
@@ -145,14 +145,14 @@ export async function copyOnce(
   const onOpen = (path: string): void => {
     const what = `znodes such as "${path}" are unprotected until their children are copied`;
     if (!isWarned)
-      say(`Warning: without a login, ${what}. To avoid this, add --auth with any digest login\n`);
+      print(`Warning: without a login, ${what}. To avoid this, add --auth with any digest login\n`);
     isWarned = true;
   };
   const copying = new TreeCopy({
     onOpen,
     from,
     to: withoutSystemZnode(to),
-    target: dryRun ? new DryRun((line) => (brief ? undefined : say(`${line}\n`))) : writer,
+    target: dryRun ? new DryRun((line) => (brief ? undefined : print(`${line}\n`))) : writer,
     meanwhileAcl: hasIdentity ? CREATOR_ALL_ACL : OPEN_ACL_UNSAFE,
     isMirror: mirror,
     beforeChange: (...change) =>
@@ -165,11 +165,11 @@ export async function copyOnce(
     progress,
   });
   const copied = await copying.run().finally(() => writer.settle());
-  say(`${dryRun ? 'Would have: ' : ''}${summary(copied)}, in ${progress.seconds} s\n`);
+  print(`${dryRun ? 'Would have: ' : ''}${summary(copied)}, in ${progress.seconds} s\n`);
   const { kept, failures } = copied;
   if (kept.length > 0) {
     const more = kept.length === 1 ? '' : ` and ${counted(kept.length - 1, 'more znode')}`;
-    say(`Not deleted because of ephemeral descendants: "${kept[0]}"${more}\n`);
+    print(`Not deleted because of ephemeral descendants: "${kept[0]}"${more}\n`);
   }
   if (failures.length > 0) {
     const more = failures.length === 1 ? '' : ` (and ${failures.length - 1} more such failures)`;

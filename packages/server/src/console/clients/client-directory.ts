@@ -49,7 +49,7 @@ export class ClientDirectory {
     const notes: string[] = [];
     const items = new Map<string, MemberConnection>();
     for (const state of await this.#serving()) {
-      const member = addressOf(state.place);
+      const member = addressOf(state.endpoint);
       const text = await this.#ask(state, 'cons', 'connections', notes);
       for (const one of parseCons(text ?? '')) items.set(one.id, { ...one, member });
     }
@@ -81,9 +81,9 @@ export class ClientDirectory {
   async #activity() {
     const states = await this.#monitor.states();
     return await Promise.all(
-      states.map(async ({ place }, index) => {
+      states.map(async ({ endpoint }, index) => {
         await pause(index * STAGGER_MS);
-        return await askActivity(place, this.#monitor.tls);
+        return await askActivity(endpoint, this.#monitor.tls);
       }),
     );
   }
@@ -93,19 +93,19 @@ export class ClientDirectory {
   }
 
   /** Returns null, and adds a note, if the member does not provide the list. */
-  async #ask({ place }: MemberState, word: string, what: string, notes: string[], count = 0) {
+  async #ask({ endpoint }: MemberState, word: string, what: string, notes: string[], count = 0) {
     try {
       if (count > LISTED_COUNT_MAX) {
         throw new Error(`it has more than ${LISTED_COUNT_MAX.toLocaleString('en')}`);
       }
-      const text = await askWord(place.host, place.port, word, ASK_MS_MAX, this.#monitor.tls);
+      const text = await askWord(endpoint.host, endpoint.port, word, ASK_MS_MAX, this.#monitor.tls);
       if (text.startsWith(`${word} is not executed`)) {
         throw new Error(`add ${word} to its 4lw.commands.whitelist`);
       }
       if (text.startsWith('This ZooKeeper instance')) throw new Error('it is not serving clients');
       return text;
     } catch (error) {
-      notes.push(`Cannot list the ${what} of ${addressOf(place)}: ${(error as Error).message}`);
+      notes.push(`Cannot list the ${what} of ${addressOf(endpoint)}: ${(error as Error).message}`);
       return null;
     }
   }

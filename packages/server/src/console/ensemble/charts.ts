@@ -15,8 +15,8 @@ export function sampleOf(before: Poll, now: Poll): Sample {
   const perSecond = (count: number): number => (count * 1000) / (now.timeMs - before.timeMs || 1);
   const serving = now.states.filter(({ role }) => role !== null);
   const members = serving.map((state) => {
-    const address = addressOf(state.place);
-    const earlier = before.states.find(({ place }) => addressOf(place) === address);
+    const address = addressOf(state.endpoint);
+    const earlier = before.states.find(({ endpoint }) => addressOf(endpoint) === address);
     const count = (state.figures?.receivedCount ?? NaN) - (earlier?.figures?.receivedCount ?? NaN);
     const values = {
       // A server restart or `srst` resets the counter.

@@ -11,7 +11,7 @@ import { followUp } from '../../remote/follow-up.ts';
 import { askEvents } from '../../remote/member-events.ts';
 import { findMembers } from '../../remote/member-search.ts';
 import { askMembers, type MemberState } from '../../remote/member-state.ts';
-import { addressOf, hasAddress, type MemberPlace, placesOf } from '../../remote/members.ts';
+import { addressOf, hasAddress, type MemberEndpoint, endpointsOf } from '../../remote/members.ts';
 import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
 import type { EnsembleState, MemberRow, Sample } from '../api/shapes.ts';
 import { type Poll, sampleOf } from './charts.ts';
@@ -29,7 +29,7 @@ const NO_CAUSES = 'Cannot show the causes of elections on';
 
 export class Monitor {
   readonly tls: ConnectionOptions | null;
-  places: readonly MemberPlace[];
+  endpoints: readonly MemberEndpoint[];
   readonly #servers: string;
   readonly #flags: SessionFlags;
   readonly #adminPort: number;
@@ -50,7 +50,7 @@ export class Monitor {
     this.#flags = flags;
     this.#adminPort = adminPort;
     this.tls = wordTlsOf(flags);
-    this.places = placesOf(servers);
+    this.endpoints = endpointsOf(servers);
     this.#first = this.#run();
   }
 
@@ -64,7 +64,7 @@ export class Monitor {
   async state(): Promise<EnsembleState> {
     const states = await this.states();
     const { faults, warnings, findings, notes } = evaluate(states);
-    const addresses = states.map(({ place }) => addressOf(place));
+    const addresses = states.map(({ endpoint }) => addressOf(endpoint));
     const reasons = new Set(addresses.flatMap((address) => this.#silence.get(address) ?? []));
     const silent = [...reasons].map((reason) => {
       const same = addresses.filter((address) => this.#silence.get(address) === reason);
@@ -88,7 +88,7 @@ export class Monitor {
 
   async #run(): Promise<void> {
     const ask = (recent: readonly MemberState[]) =>
-      askMembers(this.places, this.tls, this.#adminPort, recent);
+      askMembers(this.endpoints, this.tls, this.#adminPort, recent);
     const isFull = performance.now() >= this.#fullPollDueMs;
     if (isFull) this.#fullPollDueMs = performance.now() + FULL_POLL_MS;
     let states = await ask(isFull ? [] : this.#poll.states);
@@ -106,7 +106,7 @@ export class Monitor {
 
   /** Returns whether the list of members has changed. */
   async #discover(): Promise<boolean> {
-    const isKnown = this.places.some(({ sid }) => sid !== null);
+    const isKnown = this.endpoints.some(({ sid }) => sid !== null);
     const isStandalone = this.#poll.states.some(({ role }) => role === 'standalone');
     const pauseMs = isKnown || isStandalone ? DISCOVERY_MS : FIRST_DISCOVERY_MS;
     const isDue = this.#isWatched && Date.now() - this.#discoveredMs > pauseMs;
@@ -116,14 +116,14 @@ export class Monitor {
     const found = await findMembers(this.#servers, this.#flags).catch(() => []);
     // A failed discovery returns only the configured addresses, without server IDs.
     if (found.length === 0 || (isKnown && found.every(({ sid }) => sid === null))) return false;
-    const isNew = JSON.stringify(found) !== JSON.stringify(this.places);
-    this.places = found;
+    const isNew = JSON.stringify(found) !== JSON.stringify(this.endpoints);
+    this.endpoints = found;
     return isNew;
   }
 
-  async #readEvents({ place, version }: MemberState): Promise<void> {
-    if (!hasAddress(place)) return;
-    const address = addressOf(place);
+  async #readEvents({ endpoint, version }: MemberState): Promise<void> {
+    if (!hasAddress(endpoint)) return;
+    const address = addressOf(endpoint);
     if (version !== null && !version.includes('zabra')) {
       this.#silence.set(address, 'it runs Apache ZooKeeper, and these reports need Zabra');
       return;
@@ -131,7 +131,7 @@ export class Monitor {
     // A member without a leader reports no version. Skip it if it is known to report no events,
     // because Apache's server would log a warning for each attempt.
     if (version === null && typeof this.#silence.get(address) === 'string') return;
-    const events = await askEvents(place, this.tls).catch(() => null);
+    const events = await askEvents(endpoint, this.tls).catch(() => null);
     if (events === null) return;
     this.#silence.set(address, typeof events === 'string' ? events : null);
     if (typeof events !== 'string') this.#timeline.onReport(address, events);
@@ -139,11 +139,11 @@ export class Monitor {
 }
 
 function rowOf(state: MemberState, states: readonly MemberState[]): MemberRow {
-  const { place, version, role, reason, clientCount, watchCount, dataBytes, figures } = state;
+  const { endpoint, version, role, reason, clientCount, watchCount, dataBytes, figures } = state;
   const link = linkOf(state, states);
   return {
-    address: addressOf(place),
-    sid: place.sid,
+    address: addressOf(endpoint),
+    sid: endpoint.sid,
     version,
     role,
     state: state.presence,
@@ -160,7 +160,7 @@ function rowOf(state: MemberState, states: readonly MemberState[]): MemberRow {
     syncMs: state.timing?.delayMs['sync'] ?? null,
     pauseMs: state.timing?.delayMs['pause'] ?? null,
     busyRatio: state.timing?.loadRatio['busy'] ?? null,
-    link: link && { to: addressOf(link.master.place), roundTripMs: link.roundTripMs },
+    link: link && { to: addressOf(link.master.endpoint), roundTripMs: link.roundTripMs },
     accounts: figures?.accounts ?? [],
     evictedCount: figures?.evictedCount ?? null,
   };

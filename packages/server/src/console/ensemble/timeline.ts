@@ -25,8 +25,8 @@ export class Timeline {
   }
 
   /** Returns whether the role has changed. */
-  onState({ place, role, presence, zxid, reason }: MemberState, timeMs: number): boolean {
-    const member = addressOf(place);
+  onState({ endpoint, role, presence, zxid, reason }: MemberState, timeMs: number): boolean {
+    const member = addressOf(endpoint);
     const term = role === 'leader' ? `the leader of epoch ${epochOf(zxid)}` : `a ${role}`;
     const now = role === null ? '' : term.replace('a observer', 'an observer');
     const before = this.#roles.get(member);

@@ -10,7 +10,7 @@ type Follower = readonly [syncMs: number, tripMs: number];
 function statesOf(waitMs: number, followers: readonly Follower[]): MemberState[] {
   const roundTripMs = Object.fromEntries(followers.map(([, tripMs], at) => [at + 2, tripMs]));
   return [2, ...followers.map(([syncMs]) => syncMs)].map((sync, index) => ({
-    place: { sid: index + 1, host: 'zk', port: index + 1 },
+    endpoint: { sid: index + 1, host: 'zk', port: index + 1 },
     presence: 'serving',
     version: null,
     role: index === 0 ? 'leader' : 'follower',

@@ -28,7 +28,7 @@ const OUTDATED =
   'The recorded history is behind the ensemble: some znodes have since been deleted or have a ' +
   'new ACL. Until the history catches up, only a super user can see those znodes';
 
-interface ChangeWish {
+interface ChangeRequest {
   /** The latest change to list, or empty for the end of the history. */
   readonly cursor: string;
   readonly isOne: boolean;
@@ -45,21 +45,26 @@ export class History {
     this.#source = source;
   }
 
-  async changes(access: Access, root: string, wish: ChangeWish, job: Job): Promise<HistoryPage> {
-    return (await this.#list(access, root, wish, job)).page;
+  async changes(
+    access: Access,
+    root: string,
+    request: ChangeRequest,
+    job: Job,
+  ): Promise<HistoryPage> {
+    return (await this.#list(access, root, request, job)).page;
   }
 
   /** A visitor can undo only a change that the history shows to that visitor. */
   async undo(access: Access, root: string, cursor: string, job: Job): Promise<void> {
-    const wish = { cursor, isOne: true, filter: {} };
-    const { page, reversal } = await this.#list(access, root, wish, job);
+    const request = { cursor, isOne: true, filter: {} };
+    const { page, reversal } = await this.#list(access, root, request, job);
     const [row] = page.rows;
     if (row !== undefined && reversal !== null) return await undoChange(access, row, reversal);
     const reason = 'the history does not have it, or you may no longer see it';
     throw new Refusal('missing', `Cannot undo the change: ${reason}. Refresh the history`);
   }
 
-  async #list(access: Access, root: string, { cursor, isOne, filter }: ChangeWish, job: Job) {
+  async #list(access: Access, root: string, { cursor, isOne, filter }: ChangeRequest, job: Job) {
     if ((await access.look(root)) === 'forbidden') throw forbidden('read', root);
     const until = cursor === '' ? { zxid: ZXID_MAX, index: 0 } : parseCursor(cursor);
     const query = { root, grants: access.grants, until, isOne, filter };
@@ -72,11 +77,11 @@ export class History {
     return { page: { rows, older: page.older, notes }, reversal: page.reversal };
   }
 
-  async restore(access: Access, wish: Api['restore'][0], job: Job): Promise<Api['restore'][1]> {
-    const { path, isDryRun } = wish;
+  async restore(access: Access, request: Api['restore'][0], job: Job): Promise<Api['restore'][1]> {
+    const { path, isDryRun } = request;
     if ((await access.look(path)) === 'forbidden') throw forbidden('read', path);
-    const beforeZxid = parseCursor(`${wish.beforeZxid}.0`).zxid;
-    const deleter = this.#deleterOf(wish.deleter);
+    const beforeZxid = parseCursor(`${request.beforeZxid}.0`).zxid;
+    const deleter = this.#deleterOf(request.deleter);
     const query = { root: path, grants: access.grants, beforeZxid, deleter };
     const { yaml, survivors, endangered, ...facts } = await this.#ask<PastExport>(query, job);
     const isShown = checkerOf(access, path, survivors);

@@ -21,7 +21,7 @@ import { checkHashes, TRANSFER_COUNT_MAX, tooLarge } from '../znodes/visitor-tre
 import { DeletedZnodes } from './deleted-znodes.ts';
 import { PAUSE_MS_MAX } from './deletion-counts.ts';
 import { PastPermissions, type Survivors, survivorsOf } from './past-permissions.ts';
-import { Perishables } from './perishables.ts';
+import { ExpiringZnodes } from './expiring-znodes.ts';
 import { factsOf, type TxnFacts } from './txn-paths.ts';
 
 export interface SubtreeQuery {
@@ -42,7 +42,7 @@ export interface PastExport {
   readonly otherCount: number;
   /** Whether the deletion may have begun before the start of the log. */
   readonly mayBeIncomplete: boolean;
-  /** See `Perishables`. */
+  /** See `ExpiringZnodes`. */
   readonly perishableCount: number;
   readonly endangered: readonly string[];
 }
@@ -52,7 +52,7 @@ export class PastSubtree implements ReplayObserver {
   readonly #job: Job;
   readonly #permissions: PastPermissions;
   readonly #deleted: DeletedZnodes;
-  readonly #perishables = new Perishables();
+  readonly #expiring = new ExpiringZnodes();
   /** The exported paths, and the zxid from which each must have stayed readable. */
   readonly #paths = new Map<string, number>();
   #state: ReplicatedState | null = null;
@@ -119,8 +119,8 @@ export class PastSubtree implements ReplayObserver {
       survivors,
       otherCount,
       mayBeIncomplete: this.#mayBeIncomplete,
-      perishableCount: this.#perishables.count,
-      endangered: this.#perishables.endangeredIn(tree),
+      perishableCount: this.#expiring.count,
+      endangered: this.#expiring.endangeredIn(tree),
     };
   }
 
@@ -184,7 +184,7 @@ export class PastSubtree implements ReplayObserver {
       if (znode === null || znode.kind === 'ephemeral') continue;
       // While a znode is restored, its temporary ACL lets the user read its password hashes.
       checkHashes(this.#query.grants, pathAt(subtree.root, path), znode.acl);
-      this.#perishables.add(pathAt(subtree.root, path), znode);
+      this.#expiring.add(pathAt(subtree.root, path), znode);
     }
   }
 

@@ -54,22 +54,26 @@ export async function exportSubtree(access: Access, root: string, job: Job): Pro
 }
 
 /** A dry run always comes first, so that a missing permission is found before the first write. */
-export async function importSubtree(access: Access, wish: Import, job: Job): Promise<CopyResult> {
-  const { path } = wish;
+export async function importSubtree(
+  access: Access,
+  request: Import,
+  job: Job,
+): Promise<CopyResult> {
+  const { path } = request;
   refuseSystem(path);
-  const tree = await readExport([unpacked(wish.file)], 'the file', limitedCounter(job)).catch(
+  const tree = await readExport([unpacked(request.file)], 'the file', limitedCounter(job)).catch(
     (error: Error) => {
       throw error instanceof Refusal ? error : new Refusal('invalid', error.message);
     },
   );
-  const from = wish.opensAcls === true ? withOpenAcls({ tree, root: '/' }) : { tree, root: '/' };
+  const from = request.opensAcls === true ? withOpenAcls({ tree, root: '/' }) : { tree, root: '/' };
   const writer = new TreeWriter(access.client);
   try {
     await access.client.sync();
     const examples: string[] = [];
     const dryRun = new DryRun((line) => examples.length < EXAMPLES_MAX && examples.push(line));
     const planned = await copy(access, from, path, dryRun, job);
-    if (wish.isDryRun) return { ...planned, examples };
+    if (request.isDryRun) return { ...planned, examples };
     const copying = copy(access, from, path, writer, job.uninterruptible());
     const copied = await copying.catch((error: unknown) => {
       const remedy = 'Some znodes may have been written. Fix the problem, and try again';

@@ -49,7 +49,7 @@ const STAGE_BYTES = 1 << 20;
 /** A staging buffer grows with a write, because each part of a split write costs a sync. */
 export const STAGE_BYTES_MAX = 64 << 20;
 /** It keeps this much between writes. Growing it again costs a page fault for every block. */
-const STAGE_BYTES_KEPT = 8 << 20;
+const REUSED_STAGE_BYTES_MAX = 8 << 20;
 
 /** TypeScript's library has no types for these. */
 type Resizable = ArrayBuffer & { readonly maxByteLength: number; resize(bytes: number): void };
@@ -148,7 +148,7 @@ export class DirectFile {
       if (isUnsupported(error)) return false;
       throw error;
     } finally {
-      if (stage.length > STAGE_BYTES_KEPT) memory.resize(STAGE_BYTES_KEPT);
+      if (stage.length > REUSED_STAGE_BYTES_MAX) memory.resize(REUSED_STAGE_BYTES_MAX);
     }
     this.#end = blockAt + staged;
     return true;

@@ -35,7 +35,7 @@ export function configurationFile(content: string | Buffer): string {
   return file;
 }
 
-export function rigOf(
+export function fixtureOf(
   content: string | Buffer,
   properties: Readonly<Record<string, string>> = {},
   startMs = START_MS,

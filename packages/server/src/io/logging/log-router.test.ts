@@ -19,7 +19,7 @@ import {
   event,
   log4j,
   logback,
-  rigOf,
+  fixtureOf,
   rolling,
   START_MS,
   useWorkingDirectory,
@@ -60,7 +60,7 @@ async function outputOf(
 it('a non-additive logger with only ignored elements logs to standard output', async () => {
   const reference = '<appender-ref ref="F"/>';
   for (const ignored of [`<if condition="x"><then>${reference}</then></if>`, '<AppenderRef/>']) {
-    const fixture = rigOf(auditFile('a.log').replace(reference, ignored));
+    const fixture = fixtureOf(auditFile('a.log').replace(reference, ignored));
     const { stdout = '' } = await outputOf(fixture, [
       { ...event('kept'), source: 'Slf4jAuditLogger' },
     ]);
@@ -69,7 +69,7 @@ it('a non-additive logger with only ignored elements logs to standard output', a
 });
 
 it("log4j's enhanced layout has long conversion words", async () => {
-  const fixture = rigOf(`log4j.rootLogger=INFO,A
+  const fixture = fixtureOf(`log4j.rootLogger=INFO,A
     log4j.appender.A=org.apache.log4j.ConsoleAppender
     log4j.appender.A.layout=org.apache.log4j.EnhancedPatternLayout
     log4j.appender.A.layout.ConversionPattern=%date{HH:mm} %-5level [%thread] %logger{1} %message`);
@@ -91,7 +91,7 @@ it('trailing white space in a pattern or a filter string is significant', async 
     logback('ConsoleAppender', '<encoder><pattern> %m${line.separator} </pattern></encoder>'),
   ];
   for (const configuration of configurations) {
-    const { stdout } = await outputOf(rigOf(configuration), [event('/tmpl'), event('b')]);
+    const { stdout } = await outputOf(fixtureOf(configuration), [event('/tmpl'), event('b')]);
     assert.equal(stdout, '/tmpl\nb\n');
   }
 });
@@ -102,7 +102,7 @@ it("%replace reads Java's expressions, and hides the text if it cannot", async (
     ['[a-z&amp;&amp;[^e]]', '? \n'],
   ]) {
     const pattern = `<pattern>%replace(%m){'${expression}','_'} %n</pattern>`;
-    const fixture = rigOf(logback('ConsoleAppender', `<encoder>${pattern}</encoder>`));
+    const fixture = fixtureOf(logback('ConsoleAppender', `<encoder>${pattern}</encoder>`));
     assert.equal((await outputOf(fixture, [event('a.b')]))['stdout'], expected);
   }
 });
@@ -155,7 +155,7 @@ describe('logs one warning and loses no line for a problem with', () => {
   ];
   for (const [what, configuration, warning] of rows) {
     it(what, async () => {
-      const fixture = rigOf(configuration);
+      const fixture = fixtureOf(configuration);
       assert.equal(fixture.plan.warnings.length, 1, fixture.plan.warnings.join('\n'));
       assert.match(fixture.plan.warnings[0] ?? '', warning);
       assert.match(Object.values(await outputOf(fixture)).join(''), /@info/);
@@ -183,7 +183,7 @@ describe('the levels on standard output', () => {
   ];
   for (const [what, configuration, properties, expected] of rows) {
     it(`with ${what}`, async () => {
-      const { stdout = '' } = await outputOf(rigOf(configuration, properties));
+      const { stdout = '' } = await outputOf(fixtureOf(configuration, properties));
       assert.equal((stdout.match(/(?<=@)[a-z]+/g) ?? []).join(' '), expected);
     });
   }
@@ -193,14 +193,16 @@ describe('the audit log', () => {
   const isOn = { 'zookeeper.audit.enable': 'true' };
 
   it('keeps its level and its pattern under zabra.logLevel and zabra.log', async () => {
-    const fixture = rigOf(auditFile('a'), { 'zabra.logLevel': 'error', 'zabra.log': 'json' });
+    const fixture = fixtureOf(auditFile('a'), { 'zabra.logLevel': 'error', 'zabra.log': 'json' });
     const { a, stdout = '' } = await outputOf(fixture, [audit('x\ty'), ...EVERY_LEVEL]);
     assert.equal(a, 'x\ty\n');
     assert.equal(JSON.parse(stdout).message, '@error');
   });
 
   it('has the logger name of ZooKeeper 3.6 if the file uses that', async () => {
-    const fixture = rigOf(auditFile('a').replace('Slf4j', 'Log4j').replaceAll('%m', '%c{0} %m'));
+    const fixture = fixtureOf(
+      auditFile('a').replace('Slf4j', 'Log4j').replaceAll('%m', '%c{0} %m'),
+    );
     assert.equal((await outputOf(fixture, [audit('x')]))['a'], 'Log4jAuditLogger x\n');
   });
 
@@ -209,18 +211,18 @@ describe('the audit log', () => {
     const queue = `<appender name="Q" class="ch.qos.logback.classic.AsyncAppender">
       <appender-ref ref="F"/></appender>`;
     const text = auditFile('${ZABRA_TEST_LOGS}/a', queue).replace('"F"/></logger', '"Q"/></logger');
-    const fixture = rigOf(text, isOn);
+    const fixture = fixtureOf(text, isOn);
     assert.deepEqual(fixture.plan.warnings, []);
     assert.equal((await outputOf(fixture, [audit('x')]))['volume/a'], 'x\n');
   });
 
   it('causes a warning if its level hides it', () => {
-    const { warnings } = rigOf(auditFile('a').replace('INFO', 'WARN'), isOn).plan;
+    const { warnings } = fixtureOf(auditFile('a').replace('INFO', 'WARN'), isOn).plan;
     assert.match(warnings.join(), /audit\.enable is true, but the level/);
   });
 
   it('causes a warning if its logger discards it', () => {
-    const { warnings } = rigOf(
+    const { warnings } = fixtureOf(
       auditFile('a').replace('<appender-ref ref="F"/></logger', '</logger'),
       isOn,
     ).plan;
@@ -235,7 +237,7 @@ describe('the audit log', () => {
       [onConsole(threshold('WARN')), 'info', undefined],
       [onConsole(threshold('WARN')), undefined, 'the threshold'],
     ] as const) {
-      const fixture = rigOf(
+      const fixture = fixtureOf(
         text,
         level === undefined ? isOn : { ...isOn, 'zabra.logLevel': level },
       );
@@ -248,14 +250,14 @@ describe('the audit log', () => {
 
   it('is not hidden by a logger of ZooKeeper 3.6 that is switched off', async () => {
     const old = `<logger name="${AUDIT.replace('Slf4j', 'Log4j')}" level="OFF"/>`;
-    const fixture = rigOf(auditFile('a', old).replace('.Slf4jAuditLogger', ''), isOn);
+    const fixture = fixtureOf(auditFile('a', old).replace('.Slf4jAuditLogger', ''), isOn);
     assert.deepEqual(fixture.plan.warnings, []);
     assert.equal((await outputOf(fixture, [audit('x')]))['a'], 'x\n');
   });
 
   it('prevents startup only for configuration files that version 0.2.0 also refused', () => {
     const required = (text: string, properties: Record<string, string> = isOn) => {
-      return rigOf(text, properties).plan.requiredFiles.map((file) => path.basename(file));
+      return fixtureOf(text, properties).plan.requiredFiles.map((file) => path.basename(file));
     };
     const own = auditFile('${name}', '<property name="name" value="own"/>');
     const attached = `${log4j('FileAppender', 'File=a')}log4j.logger.${AUDIT}=INFO, A`;
@@ -285,7 +287,7 @@ describe('a configuration file', () => {
   };
   for (const [name, bytes] of Object.entries(variants)) {
     it(`is read with ${name}`, async () => {
-      const fixture = rigOf(bytes);
+      const fixture = fixtureOf(bytes);
       assert.deepEqual(fixture.plan.warnings, []);
       assert.equal((await outputOf(fixture, [event('x')]))['é'], 'x\n');
     });
@@ -294,22 +296,22 @@ describe('a configuration file', () => {
   it('may define properties inside an appender', async () => {
     const encoder = '<encoder><variable name="p" value="%m!"/><pattern>${p}</pattern></encoder>';
     const body = `<property name="f" value="a"/><file>\${f}</file>${encoder}`;
-    const fixture = rigOf(logback('FileAppender', body));
+    const fixture = fixtureOf(logback('FileAppender', body));
     assert.deepEqual(fixture.plan.warnings, []);
     assert.equal((await outputOf(fixture, [event('x')]))['a'], 'x!');
   });
 
   it('that hides a system property causes a warning', async () => {
     const hiding = auditFile('${dir}/a', '<property name="dir" value="own"/>');
-    const fixture = rigOf(hiding, { dir: 'flag' });
+    const fixture = fixtureOf(hiding, { dir: 'flag' });
     assert.match(fixture.plan.warnings.join(), /system property "dir" is ignored/);
     assert.equal((await outputOf(fixture, [audit('x')]))['own/a'], 'x\n');
   });
 
   it('of log4j is used only if logback.xml has no appender', async () => {
     const other = { 'log4j.configuration': configurationFile(log4j('FileAppender', 'File=a')) };
-    assert.match(rigOf(onConsole(''), other).plan.warnings.join(), /takes precedence/);
-    assert.equal((await outputOf(rigOf('<configuration/>', other), [event('x')]))['a'], 'x\n');
+    assert.match(fixtureOf(onConsole(''), other).plan.warnings.join(), /takes precedence/);
+    assert.equal((await outputOf(fixtureOf('<configuration/>', other), [event('x')]))['a'], 'x\n');
   });
 
   it('that is missing leaves the default line on standard output', async () => {
@@ -333,7 +335,7 @@ describe('a configuration file', () => {
     const property = fc.asyncProperty(whole, fc.nat(), fc.nat(40), async (all, at, count) => {
       const start = at % all.length;
       fs.writeFileSync('a.log', 'earlier\n');
-      const fixture = rigOf(all.slice(0, start) + all.slice(start + count));
+      const fixture = fixtureOf(all.slice(0, start) + all.slice(start + count));
       await fixture.log([event('x')], START_MS);
       await fixture.close();
       assert.doesNotMatch(fixture.plan.warnings.join(), /undefined|is not a function/);

@@ -7,7 +7,7 @@ import net from 'node:net';
 import path from 'node:path';
 import { it } from 'node:test';
 import type { LogFilePlan, OutputAppender } from '../../config/log-plan.ts';
-import { bySize, rigOf, rolling, useWorkingDirectory } from './log-configurations.test-kit.ts';
+import { bySize, fixtureOf, rolling, useWorkingDirectory } from './log-configurations.test-kit.ts';
 import { BACKLOG_CHARACTERS_MAX, LogWriter } from './log-writer.ts';
 import { RollingFile } from './rolling-file.ts';
 
@@ -53,7 +53,7 @@ it('LogWriter diverts only the lines that it abandons at exit', async () => {
 
 for (const suffix of ['gz', 'zip']) {
   it(`RollingFile reports progress while a write waits for a .${suffix} archive`, async () => {
-    const { loggers } = rigOf(rolling('FixedWindow', `a.%i.${suffix}`, '', bySize('1KB'))).plan;
+    const { loggers } = fixtureOf(rolling('FixedWindow', `a.%i.${suffix}`, '', bySize('1KB'))).plan;
     const [appender] = loggers.get('')?.appenders ?? [];
     const { destination } = appender as OutputAppender;
     fs.writeFileSync('a.log', 'x'.repeat(1 << 20));

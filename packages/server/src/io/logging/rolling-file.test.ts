@@ -10,7 +10,7 @@ import {
   event,
   log4j,
   logback,
-  rigOf,
+  fixtureOf,
   rolling,
   START_MS,
   useWorkingDirectory,
@@ -56,7 +56,7 @@ describe('a file without a size limit is not rolled at 10 MB', () => {
       seed({});
       fs.truncateSync('a.log', 30 << 20);
       fs.utimesSync('a.log', new Date(START_MS), new Date(START_MS));
-      const fixture = rigOf(configuration);
+      const fixture = fixtureOf(configuration);
       await fixture.log([event('1'), event('2')], START_MS);
       await fixture.close();
       assert.deepEqual(fs.readdirSync('.'), ['a.log']);
@@ -67,24 +67,24 @@ describe('a file without a size limit is not rolled at 10 MB', () => {
 
 describe('rolling by size', () => {
   it('rolls between lines that are written in the same turn', async () => {
-    const files = await log(rigOf(WINDOW), '1 2 3 4');
+    const files = await log(fixtureOf(WINDOW), '1 2 3 4');
     assert.deepEqual(files, { 'a.log': '4\n', 'old/a.1': '3\n', 'old/a.2': '2\n' });
   });
 
   it('keeps everything if the number of archives is invalid', async () => {
     const text = log4j('RollingFileAppender', 'File=a', 'MaxFileSize=2', 'MaxBackupIndex=ten');
-    const files = await log(rigOf(text), '1 2 3');
+    const files = await log(fixtureOf(text), '1 2 3');
     assert.deepEqual(files, { a: '', 'a.1': '3\n', 'a.2': '2\n', 'a.3': '1\n' });
   });
 
   it('does not replace an uncompressed file that it finds', async () => {
     seed({ 'a.1': 'unpacked' });
-    const files = await log(rigOf(rolling('FixedWindow', 'a.%i.gz', '', bySize('2'))), '1 2');
+    const files = await log(fixtureOf(rolling('FixedWindow', 'a.%i.gz', '', bySize('2'))), '1 2');
     assert.deepEqual(files, { 'a.1': 'unpacked', 'a.1.gz': '1\n', 'a.log': '2\n' });
   });
 
   it('notices that another program has truncated the file', async () => {
-    const fixture = rigOf(WINDOW);
+    const fixture = fixtureOf(WINDOW);
     await fixture.log([event('1')], START_MS);
     fs.truncateSync('a.log');
     assert.deepEqual(await log(fixture, '2'), { 'a.log': '2\n' });
@@ -94,7 +94,7 @@ describe('rolling by size', () => {
     fs.symlinkSync('.', 'link');
     const second = log4j('RollingFileAppender', 'File=link/a', 'MaxFileSize=1', 'MaxBackupIndex=0');
     const text = `${log4j('FileAppender', 'File=a')}${second.replaceAll('.A', '.B')}`;
-    const fixture = rigOf(`${text}log4j.rootLogger=INFO, A, B`);
+    const fixture = fixtureOf(`${text}log4j.rootLogger=INFO, A, B`);
     assert.match(fixture.plan.warnings.join(), /another appender writes the same file/);
     fs.unlinkSync('link');
     assert.deepEqual(await log(fixture, '1'), { a: '1\n1\n' });
@@ -104,7 +104,7 @@ describe('rolling by size', () => {
 describe('rolling by time', () => {
   it('names the archive after its last write when the server restarts days later', async () => {
     seed({ 'a.log': 'before\n' });
-    const fixture = rigOf(rolling('TimeBased', 'a.%d.zip'), {}, START_MS + 3 * DAY_MS);
+    const fixture = fixtureOf(rolling('TimeBased', 'a.%d.zip'), {}, START_MS + 3 * DAY_MS);
     const files = await log(fixture, '1', 3 * DAY_MS);
     assert.deepEqual(files, { 'a.2031-05-20.zip': 'before\n', 'a.log': '1\n' });
   });
@@ -113,9 +113,9 @@ describe('rolling by time', () => {
     it(`does not overwrite an existing archive a.DATE${suffix}`, async () => {
       const text = rolling('TimeBased', `a.%d${suffix}`);
       seed({ 'a.log': 'first\n' });
-      await log(rigOf(text), '1', DAY_MS);
+      await log(fixtureOf(text), '1', DAY_MS);
       seed({ 'a.log': 'second\n' });
-      const fixture = rigOf(text);
+      const fixture = fixtureOf(text);
       assert.deepEqual(await log(fixture, '2', DAY_MS), {
         [`a.2031-05-20${suffix}`]: 'first\n',
         [`a.2031-05-20_1${suffix}`]: 'second\n',
@@ -127,7 +127,7 @@ describe('rolling by time', () => {
 
   it('keeps both hours of the same name at the end of summer time', async () => {
     const startMs = Date.parse('2031-10-26T00:30Z');
-    const fixture = rigOf(rolling('TimeBased', 'a.%d{dd-HH, Europe/Berlin}'), {}, startMs);
+    const fixture = fixtureOf(rolling('TimeBased', 'a.%d{dd-HH, Europe/Berlin}'), {}, startMs);
     for (const hour of [0, 1, 2])
       await log(fixture, `${hour}`, startMs - START_MS + hour * HOUR_MS);
     assert.deepEqual(filesBelow('.'), { 'a.26-02': '0\n1\n', 'a.log': '2\n' });
@@ -140,13 +140,13 @@ describe('rolling by time', () => {
       Object.fromEntries([...kept, 'a.2031-05-18.0', 'a.2031-05-01.12'].map((one) => [one, ''])),
     );
     const limits = '<maxHistory>2</maxHistory><maxFileSize>1MB</maxFileSize>';
-    const files = await log(rigOf(rolling('SizeAndTimeBased', 'a.%d.%i', limits)), '1', DAY_MS);
+    const files = await log(fixtureOf(rolling('SizeAndTimeBased', 'a.%d.%i', limits)), '1', DAY_MS);
     assert.deepEqual(Object.keys(files), [...kept, 'a.2031-05-20.0', 'a.log'].toSorted());
   });
 
   it('does not mistake a kept archive for an expired one of the same name', async () => {
     seed({ 'a.log': 'before\n' });
-    const fixture = rigOf(rolling('TimeBased', 'a.%d{EEE}', '<maxHistory>3</maxHistory>'));
+    const fixture = fixtureOf(rolling('TimeBased', 'a.%d{EEE}', '<maxHistory>3</maxHistory>'));
     assert.deepEqual(await log(fixture, '1', DAY_MS), { 'a.Tue': 'before\n', 'a.log': '1\n' });
   });
 });
@@ -156,14 +156,18 @@ describe('a long history', () => {
 
   it('is not searched if nothing has expired', async (t) => {
     const lstat = t.mock.method(fs, 'lstatSync');
-    await log(rigOf(rolling('TimeBased', 'a.%d', limits)), '1', DAY_MS);
+    await log(fixtureOf(rolling('TimeBased', 'a.%d', limits)), '1', DAY_MS);
     assert.ok(lstat.mock.callCount() < 100, `${lstat.mock.callCount()} calls`);
   });
 
   it('is searched once for totalSizeCap, which also applies to a late archive', async (t) => {
     seed({ 'a.log': 'too long\n' });
     const cap = '<totalSizeCap>5</totalSizeCap><cleanHistoryOnStart>true</cleanHistoryOnStart>';
-    const fixture = rigOf(rolling('TimeBased', 'a.%d', limits + cap), {}, START_MS + 3 * DAY_MS);
+    const fixture = fixtureOf(
+      rolling('TimeBased', 'a.%d', limits + cap),
+      {},
+      START_MS + 3 * DAY_MS,
+    );
     await fixture.close();
     const lstat = t.mock.method(fs, 'lstatSync');
     assert.deepEqual(await log(fixture, '1', 3 * DAY_MS), { 'a.log': '1\n' });
@@ -174,12 +178,12 @@ describe('a long history', () => {
 describe('after a failure', () => {
   it('of an earlier run, its partial line is terminated', async () => {
     seed({ 'a.log': 'one\ntw' });
-    assert.deepEqual(await log(rigOf(PLAIN), 'three'), { 'a.log': 'one\ntw\nthree\n' });
+    assert.deepEqual(await log(fixtureOf(PLAIN), 'three'), { 'a.log': 'one\ntw\nthree\n' });
   });
 
   it('to open the file, lines go to standard error until it can be opened', async () => {
     fs.mkdirSync('a.log');
-    const fixture = rigOf(PLAIN);
+    const fixture = fixtureOf(PLAIN);
     await log(fixture, '1');
     await log(fixture, '2');
     fs.rmdirSync('a.log');
@@ -188,7 +192,7 @@ describe('after a failure', () => {
   });
 
   it('of a full disk, the partial line and the rest go to standard error', async (t) => {
-    const fixture = rigOf(PLAIN);
+    const fixture = fixtureOf(PLAIN);
     const { writeSync } = fs;
     const full = t.mock.method(fs, 'writeSync', (fd: number, bytes: Buffer, offset: number) => {
       if (offset === 0) return writeSync(fd, bytes, 0, 6);
@@ -204,7 +208,7 @@ describe('after a failure', () => {
   });
 
   it('to rename, the file grows, and retries delete no further archives', async (t) => {
-    const fixture = rigOf(WINDOW);
+    const fixture = fixtureOf(WINDOW);
     await log(fixture, '1 2 3');
     const { renameSync } = fs;
     const failing = t.mock.method(fs, 'renameSync', (from: string, to: string) => {
@@ -227,7 +231,7 @@ describe('after a failure', () => {
       if (from.endsWith('a.log')) throw Object.assign(new Error('EXDEV'), { code: 'EXDEV' });
       renameSync(from, to);
     });
-    assert.deepEqual(await log(rigOf(WINDOW), '1 2'), { 'a.log': '2\n', 'old/a.1': '1\n' });
+    assert.deepEqual(await log(fixtureOf(WINDOW), '1 2'), { 'a.log': '2\n', 'old/a.1': '1\n' });
   });
 
   it('to remove a file that was copied across file systems, retries delete nothing', async (t) => {
@@ -242,7 +246,7 @@ describe('after a failure', () => {
       if (file.endsWith('a.log')) throw new Error('EACCES');
       unlinkSync(file);
     });
-    const fixture = rigOf(WINDOW);
+    const fixture = fixtureOf(WINDOW);
     for (const retry of [0, 1]) await log(fixture, 'x', retry * RETRY_MS);
     const files = await log(fixture, 'x', 2 * RETRY_MS);
     assert.deepEqual(files, { 'a.log': 'active\nx\nx\nx\n', 'old/a.2': 'kept\n' });
@@ -251,7 +255,7 @@ describe('after a failure', () => {
   it('to compress, the archive stays uncompressed', async (t) => {
     seed({ 'a.log': 'before\n' });
     t.mock.method(fs, 'fsyncSync', () => assert.fail('EIO'));
-    const fixture = rigOf(rolling('TimeBased', 'a.%d.gz'));
+    const fixture = fixtureOf(rolling('TimeBased', 'a.%d.gz'));
     assert.deepEqual(await log(fixture, '1', DAY_MS), {
       'a.2031-05-20': 'before\n',
       'a.log': '1\n',
@@ -261,7 +265,7 @@ describe('after a failure', () => {
 });
 
 it('a reopened file is a new one, and is not emptied again', async () => {
-  const fixture = rigOf(log4j('FileAppender', 'File=a.log', 'Append=false'));
+  const fixture = fixtureOf(log4j('FileAppender', 'File=a.log', 'Append=false'));
   await fixture.log([event('1')], START_MS);
   fixture.reopen();
   await fixture.log([event('2')], START_MS);

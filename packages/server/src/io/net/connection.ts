@@ -22,7 +22,7 @@ const sharedReadBuffer = Buffer.allocUnsafeSlow(64 * 1024);
 const sharedReadBytes = new Uint8Array(sharedReadBuffer.buffer);
 
 /** A client's output buffer above this size is kept only while replies need it. */
-export const KEPT_OUTPUT_BYTES_MAX = 4096;
+export const REUSED_OUTPUT_BYTES_MAX = 4096;
 /** Larger output is lent to the socket instead of being copied. */
 const LARGE_OUTPUT_BYTES = 64 * 1024;
 const FRESH_OUTPUT_BYTES = 1024;
@@ -130,7 +130,7 @@ export class Connection {
 
   get #hasLargeBuffer(): boolean {
     const { lane, bytes } = this.output;
-    return lane === 'client' && bytes.buffer.length > KEPT_OUTPUT_BYTES_MAX;
+    return lane === 'client' && bytes.buffer.length > REUSED_OUTPUT_BYTES_MAX;
   }
 
   /** Sets the socket of the current connection attempt. `attach` or `cut` is called later. */

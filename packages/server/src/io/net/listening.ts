@@ -10,7 +10,7 @@ import net from 'node:net';
 import { canonicalHost, isEveryHost, unbracketed } from '@zabra/protocol';
 import { NameResolver } from './name-resolver.ts';
 
-export interface ListenPlace {
+export interface ListenAddress {
   readonly host: string;
   /** 0 picks a free port. */
   readonly port: number;
@@ -27,7 +27,7 @@ const ELSEWHERE: ReadonlySet<string | undefined> = new Set(['EADDRNOTAVAIL', 'EA
  */
 export async function listenAt(
   server: net.Server,
-  { host, ...options }: ListenPlace,
+  { host, ...options }: ListenAddress,
   resolver = new NameResolver(),
   isWanted = (): boolean => true,
 ): Promise<net.AddressInfo> {

@@ -17,14 +17,14 @@ const FOR_FILES = 32;
 /** Reserved for members and probes, which are few and are admitted when clients are refused. */
 const FOR_MEMBERS = 16;
 /** Caps the reserve, so that clients can use most descriptors even with a low limit. */
-const KEPT_PART_MAX = 1 / 3;
-const TELL_INTERVAL_MS = 10_000;
+const RESERVED_PART_MAX = 1 / 3;
+const LOG_INTERVAL_MS = 10_000;
 
 export class SocketGate {
   readonly #countMax: number;
   readonly #log: LogSink;
   #refusedCount = 0;
-  #toldMs = Number.NEGATIVE_INFINITY;
+  #warnedMs = Number.NEGATIVE_INFINITY;
 
   /** `countMax` is the descriptor limit; with -1 (unknown), no connection is refused. */
   constructor(countMax: number, log: LogSink) {
@@ -34,25 +34,26 @@ export class SocketGate {
 
   /** Returns whether the connection is admitted under this descriptor. If not, closes it. */
   admits(socket: net.Socket, whose: 'client' | 'member', fd = descriptorOf(socket)): boolean {
-    const kept = FOR_FILES + (whose === 'client' ? FOR_MEMBERS : 0);
-    const from = this.#countMax - Math.min(kept, Math.floor(this.#countMax * KEPT_PART_MAX));
+    const reservedCount = FOR_FILES + (whose === 'client' ? FOR_MEMBERS : 0);
+    const from =
+      this.#countMax - Math.min(reservedCount, Math.floor(this.#countMax * RESERVED_PART_MAX));
     if (this.#countMax < 0 || fd < from) return true;
     socket.destroy();
     this.#refusedCount++;
-    this.#tell(from);
+    this.#warn(from);
     return false;
   }
 
   /** Logs the first refusal and then only periodically, because refused clients retry. */
-  #tell(from: number): void {
+  #warn(from: number): void {
     const nowMs = performance.now();
-    if (nowMs < this.#toldMs + TELL_INTERVAL_MS) return;
+    if (nowMs < this.#warnedMs + LOG_INTERVAL_MS) return;
     const refused = this.#refusedCount === 1 ? 'a connection' : `${this.#refusedCount} connections`;
     const message =
       `Refused ${refused}: ${from} of ${this.#countMax} open files are in use, and the ` +
       'rest are reserved for logs and snapshots. Raise the limit (ulimit -n, LimitNOFILE)';
     this.#log([{ level: 'warn', thread: 'main', source: 'NIOServerCnxnFactory', message }]);
-    this.#toldMs = nowMs;
+    this.#warnedMs = nowMs;
     this.#refusedCount = 0;
   }
 }

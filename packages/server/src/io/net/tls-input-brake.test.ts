@@ -6,7 +6,7 @@ import type net from 'node:net';
 import { it, type TestContext } from 'node:test';
 import tls from 'node:tls';
 import { TLS_SENDERS } from '../../ops/base/tuning.ts';
-import { ours, SERVER, until, useSeats } from '../tls/tls-seat.test-kit.ts';
+import { ours, SERVER, until, useSeats } from '../tls/tls-fixture.test-kit.ts';
 import { TlsInputBrake } from './tls-input-brake.ts';
 
 const COUNT = 5 * TLS_SENDERS;

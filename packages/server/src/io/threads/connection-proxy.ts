@@ -8,7 +8,12 @@
 
 import { LIGHT_BYTES } from '../../ops/base/tuning.ts';
 import type { Output } from '../../peer/api/ready.ts';
-import { type Carrier, KEPT_OUTPUT_BYTES_MAX, LINGER_MS, renewBuffer } from '../net/connection.ts';
+import {
+  type Carrier,
+  REUSED_OUTPUT_BYTES_MAX,
+  LINGER_MS,
+  renewBuffer,
+} from '../net/connection.ts';
 import { kernelMemory } from '../net/kernel-queues.ts';
 import type { NetworkEvents } from '../net/net.ts';
 import { OutputQueue } from './output-queue.ts';
@@ -67,7 +72,7 @@ export class ConnectionProxy implements Carrier {
   }
 
   get #hasLargeBuffer(): boolean {
-    return this.output.bytes.buffer.length > KEPT_OUTPUT_BYTES_MAX;
+    return this.output.bytes.buffer.length > REUSED_OUTPUT_BYTES_MAX;
   }
 
   get #queuedBytes(): number {

@@ -18,17 +18,17 @@ import { clientCases } from '../net/client-cases.test-kit.ts';
 import { kernelMemory } from '../net/kernel-queues.ts';
 import { SocketGate } from '../net/socket-gate.ts';
 import { writePem } from '../tls/certificates.test-kit.ts';
-import * as Seat from '../tls/tls-seat.test-kit.ts';
+import * as TlsFixture from '../tls/tls-fixture.test-kit.ts';
 import { IoThreads } from './io-threads.ts';
 import { INPUT_WINDOW_BYTES } from './thread-protocol.ts';
 
 const MIB = 1 << 20;
-const { alice, hello, open, until } = Seat;
+const { alice, hello, open, until } = TlsFixture;
 
 let pools: IoThreads[] = [];
 let deaths: string[] = [];
 
-Seat.useSeats();
+TlsFixture.useSeats();
 afterEach(async () => {
   await Promise.all(pools.map((pool) => pool.stop()));
   assert.deepEqual(deaths, []);
@@ -226,9 +226,9 @@ describe('I/O threads, TLS', () => {
   it('identifies a client, and refuses and counts a stranger', async () => {
     const seat = await open({}, 'secureClient', makeThreads());
     assert.equal(await hello(seat, alice), '<hello>');
-    assert.notEqual(await hello(seat, Seat.stranger), '<hello>');
+    assert.notEqual(await hello(seat, TlsFixture.stranger), '<hello>');
     await until(() => seat.handshakes.failed === 1 && seat.handshakes.outstanding === 0);
-    assert.match(Seat.openings(seat).join(';'), /^client over TLS x509 CN=alice,[^;]*$/);
+    assert.match(TlsFixture.openings(seat).join(';'), /^client over TLS x509 CN=alice,[^;]*$/);
     assert.match(seat.world.events.join(), /Refused TLS with .* its certificate is invalid/);
   });
 
@@ -257,15 +257,19 @@ describe('I/O threads, TLS', () => {
   });
 
   it('applies a reloaded truststore on every thread', async () => {
-    const trustFile = writePem(Seat.directory, 'changing.pem', Seat.ours.pem);
+    const trustFile = writePem(TlsFixture.directory, 'changing.pem', TlsFixture.ours.pem);
     const seat = await open({ trustFile, reloadsFiles: true }, 'secureClient', makeThreads());
-    const kept = Seat.connect(seat, alice);
+    const kept = TlsFixture.connect(seat, alice);
     await seat.world.machine.find('client open');
-    writePem(Seat.directory, 'changing.pem', Seat.theirs.pem);
+    writePem(TlsFixture.directory, 'changing.pem', TlsFixture.theirs.pem);
     await until(() => seat.log.some((line) => line.includes('New connections use')));
     // The first thread has one socket more, until the second has one too.
-    const sockets = [kept, Seat.connect(seat, Seat.stranger), Seat.connect(seat, Seat.stranger)];
-    await until(() => Seat.openings(seat).length === 3);
+    const sockets = [
+      kept,
+      TlsFixture.connect(seat, TlsFixture.stranger),
+      TlsFixture.connect(seat, TlsFixture.stranger),
+    ];
+    await until(() => TlsFixture.openings(seat).length === 3);
     assert.notEqual(await hello(seat, alice), '<hello>');
     for (const socket of sockets) socket.destroy();
   });

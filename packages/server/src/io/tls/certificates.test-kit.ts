@@ -91,7 +91,7 @@ const ALGORITHMS: Readonly<Record<string, Buffer>> = {
   'ed25519 sha256': der(0x30, derOid('1.3.101.112')),
 };
 
-export interface Wanted {
+export interface CertificateSpec {
   readonly subject: Subject;
   readonly dnsNames?: readonly string[];
   readonly ips?: readonly string[];
@@ -115,7 +115,7 @@ export class Holder {
   readonly issuer: Holder;
   readonly der: Buffer;
 
-  constructor(wanted: Wanted, issuer?: Holder) {
+  constructor(wanted: CertificateSpec, issuer?: Holder) {
     const { subject, days = YEAR, keyType = 'P-256', hash } = wanted;
     this.subject = subject;
     this.key = wanted.key ?? KEY_TYPES[keyType]().privateKey;
@@ -154,7 +154,7 @@ export class Holder {
   }
 
   /** A new key and a certificate for it, in one PEM text. */
-  issue(wanted: Wanted, password?: string): string {
+  issue(wanted: CertificateSpec, password?: string): string {
     return new Holder(wanted, this).keyAndCertificate(password);
   }
 
@@ -176,12 +176,12 @@ export class Holder {
   }
 }
 
-export interface WantedAuthority extends Partial<Wanted> {
+export interface AuthoritySpec extends Partial<CertificateSpec> {
   readonly pathLength?: number;
 }
 
 export class Authority extends Holder {
-  constructor(name = 'Test Authority', wanted: WantedAuthority = {}, issuer?: Holder) {
+  constructor(name = 'Test Authority', wanted: AuthoritySpec = {}, issuer?: Holder) {
     const limit = wanted.pathLength === undefined ? [] : [derInteger(wanted.pathLength)];
     const constraints = extension('2.5.29.19', true, der(0x30, TRUE, ...limit));
     const extensions = [constraints, ...(wanted.extensions ?? [])];

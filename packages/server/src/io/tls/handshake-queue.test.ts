@@ -6,7 +6,7 @@ import net from 'node:net';
 import process from 'node:process';
 import { describe, it, type TestContext } from 'node:test';
 import { ACTIVE_MAX, ACTIVE_PER_HOST_MAX, HandshakeQueue } from './handshake-queue.ts';
-import { alice, hello, open, type Seat, until, useSeats } from './tls-seat.test-kit.ts';
+import { alice, hello, open, type TlsFixture, until, useSeats } from './tls-fixture.test-kit.ts';
 
 useSeats();
 
@@ -63,7 +63,7 @@ describe('HandshakeQueue', () => {
 });
 
 /** Opens connections from 127.0.0.2 that stall after the first byte of the handshake. */
-async function stall(t: TestContext, { world }: Seat, count: number): Promise<net.Socket[]> {
+async function stall(t: TestContext, { world }: TlsFixture, count: number): Promise<net.Socket[]> {
   const sockets: net.Socket[] = [];
   t.after(() => sockets.map((socket) => socket.destroy()));
   while (sockets.length < count) {
@@ -79,23 +79,23 @@ describe('a burst of TLS connections', { skip: process.platform !== 'linux' }, (
   const count = ACTIVE_PER_HOST_MAX + 20;
 
   it('is served completely', async () => {
-    const seat = await open();
-    const replies = await Promise.all(Array.from({ length: count }, () => hello(seat, alice)));
+    const fixture = await open();
+    const replies = await Promise.all(Array.from({ length: count }, () => hello(fixture, alice)));
     assert.deepEqual(new Set(replies), new Set(['<hello>']));
   });
 
   it('from one address does not lock out another', async (t) => {
-    const seat = await open({ handshakesMax: count });
-    await stall(t, seat, count + 1);
-    await until(() => /127\.0\.0\.2.*outstandingHandshake\.limit/.test(seat.log.join('\n')));
-    assert.equal(await hello(seat, alice), '<hello>');
+    const fixture = await open({ handshakesMax: count });
+    await stall(t, fixture, count + 1);
+    await until(() => /127\.0\.0\.2.*outstandingHandshake\.limit/.test(fixture.log.join('\n')));
+    assert.equal(await hello(fixture, alice), '<hello>');
   });
 
   it('drops queued connections that give up or wait too long', async (t) => {
-    const seat = await open({ silenceMs: 3000 });
-    const [impatient, last] = (await stall(t, seat, ACTIVE_PER_HOST_MAX + 2)).slice(-2);
+    const fixture = await open({ silenceMs: 3000 });
+    const [impatient, last] = (await stall(t, fixture, ACTIVE_PER_HOST_MAX + 2)).slice(-2);
     impatient?.end();
     await until(() => impatient?.destroyed === true && last?.destroyed === true);
-    assert.equal(seat.log.filter((line) => /has waited 3000 ms/.test(line)).length, 1);
+    assert.equal(fixture.log.filter((line) => /has waited 3000 ms/.test(line)).length, 1);
   });
 });

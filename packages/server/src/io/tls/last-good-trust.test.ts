@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import { it } from 'node:test';
 import { writePem } from './certificates.test-kit.ts';
 import { LastGoodTrust } from './last-good-trust.ts';
-import { directory, ours, SETTINGS, theirs, useSeats } from './tls-seat.test-kit.ts';
+import { directory, ours, SETTINGS, theirs, useSeats } from './tls-fixture.test-kit.ts';
 
 useSeats();
 

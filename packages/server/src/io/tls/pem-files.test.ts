@@ -22,7 +22,7 @@ import {
   trustFile,
   until,
   useSeats,
-} from './tls-seat.test-kit.ts';
+} from './tls-fixture.test-kit.ts';
 
 useSeats();
 
@@ -33,8 +33,8 @@ function given(text: string, file = ''): StorePassword {
 describe('PemFiles', () => {
   it('reads an encrypted key with its password, given directly or in a file', async () => {
     const file = writePem(directory, 'locked.pem', ours.issue(SERVER, 'open sesame'));
-    const seat = await open({ keyFile: file, keyPassword: given('open sesame') });
-    assert.equal(await hello(seat, alice), '<hello>');
+    const fixture = await open({ keyFile: file, keyPassword: given('open sesame') });
+    assert.equal(await hello(fixture, alice), '<hello>');
     const inFile = writePem(directory, 'password', 'open sesame\n');
     const other = await open({ keyFile: file, keyPassword: given('wrong', inFile) });
     assert.equal(await hello(other, alice), '<hello>');
@@ -104,22 +104,24 @@ describe('PemFiles', () => {
   it('admits peers of a renewed CA after its old copy in the truststore has expired', async () => {
     const old = new Authority('Issuing', { days: [-9, 2 / 86_400] }, ours);
     const renewed = new Authority('Issuing', { key: old.key }, ours);
-    const seat = await open({ trustFile: writePem(directory, 'bundle.pem', ours.pem + old.pem) });
+    const fixture = await open({
+      trustFile: writePem(directory, 'bundle.pem', ours.pem + old.pem),
+    });
     const peer = renewed.issue({ subject: [[CN, 'peer']] });
     const laterMs = Date.now() + 3200;
     await until(() => Date.now() > laterMs);
-    assert.equal(await hello(seat, peer + renewed.pem), '<hello>');
-    assert.notEqual(await hello(seat, peer), '<hello>');
+    assert.equal(await hello(fixture, peer + renewed.pem), '<hello>');
+    assert.notEqual(await hello(fixture, peer), '<hello>');
   });
 
   it('skips a certificate that is commented out, and trusts those around it', async () => {
     const third = new Authority('Third');
     for (const retired of [theirs.pem.replaceAll(/^(?=.)/gm, '# '), `#${theirs.pem}`]) {
       for (const text of [retired + ours.pem, third.pem + retired + ours.pem]) {
-        const seat = await open({ trustFile: writePem(directory, 'retired.pem', text) });
-        assert.equal(await hello(seat, alice), '<hello>');
-        assert.equal(seat.log.length, 1, seat.log.join());
-        assert.notEqual(await hello(seat, stranger), '<hello>');
+        const fixture = await open({ trustFile: writePem(directory, 'retired.pem', text) });
+        assert.equal(await hello(fixture, alice), '<hello>');
+        assert.equal(fixture.log.length, 1, fixture.log.join());
+        assert.notEqual(await hello(fixture, stranger), '<hello>');
       }
     }
   });
@@ -127,10 +129,10 @@ describe('PemFiles', () => {
   it('warns of a damaged certificate in a truststore, after which nothing is trusted', async () => {
     const damaged = new Authority('Damaged').pem.replace(/\n.{64}\n/, '\n');
     const file = writePem(directory, 'damaged.pem', ours.pem + damaged + theirs.pem);
-    const seat = await open({ trustFile: file });
-    assert.match(seat.log[1] ?? '', /^warn Certificate 2 in ".*damaged.pem" .* is damaged/);
-    assert.equal(await hello(seat, alice), '<hello>');
-    assert.notEqual(await hello(seat, stranger), '<hello>');
+    const fixture = await open({ trustFile: file });
+    assert.match(fixture.log[1] ?? '', /^warn Certificate 2 in ".*damaged.pem" .* is damaged/);
+    assert.equal(await hello(fixture, alice), '<hello>');
+    assert.notEqual(await hello(fixture, stranger), '<hello>');
   });
 
   it('reports a certificate whose markers are damaged, wherever it is in a truststore', () => {
@@ -171,11 +173,11 @@ describe('PemFiles', () => {
   it('reloads changed files for new connections, and keeps the old if they are bad', async () => {
     const file = writePem(directory, 'changing.pem', ours.issue(SERVER));
     const trust = writePem(directory, 'changing-ca.pem', ours.pem);
-    const seat = await open({ keyFile: file, trustFile: trust, reloadsFiles: true });
-    const old = connect(seat, alice);
+    const fixture = await open({ keyFile: file, trustFile: trust, reloadsFiles: true });
+    const old = connect(fixture, alice);
     await once(old, 'secureConnect');
     const peerName = async () => {
-      const socket = connect(seat, alice);
+      const socket = connect(fixture, alice);
       await once(socket, 'secureConnect');
       const { subject } = socket.getPeerCertificate();
       socket.destroy();
@@ -184,10 +186,10 @@ describe('PemFiles', () => {
     assert.equal(await peerName(), 'server');
     const renewed = { ...SERVER, subject: [[CN, 'renewed']] as const };
     writePem(directory, 'changing.pem', ours.issue(renewed));
-    await until(() => seat.log.some((line) => /New connections use .*"CN=renewed"/.test(line)));
+    await until(() => fixture.log.some((line) => /New connections use .*"CN=renewed"/.test(line)));
     assert.equal(await peerName(), 'renewed');
     const refusals = () =>
-      seat.log.filter((line) => line.startsWith('error Cannot reload certificates'));
+      fixture.log.filter((line) => line.startsWith('error Cannot reload certificates'));
     writePem(directory, 'changing.pem', '');
     await until(() => refusals().length === 1);
     writePem(directory, 'changing.pem', ours.issue({ ...SERVER, days: [-3, -1] }));
@@ -200,9 +202,9 @@ describe('PemFiles', () => {
     assert.equal(await peerName(), 'renewed');
     writePem(directory, 'changing.pem', ours.issue(SERVER));
     writePem(directory, 'changing-ca.pem', theirs.pem);
-    await until(() => /^info .*"CN=server"/.test(seat.log.at(-1) ?? ''));
-    assert.notEqual(await hello(seat, alice), '<hello>');
-    assert.equal(await hello(seat, stranger), '<hello>');
+    await until(() => /^info .*"CN=server"/.test(fixture.log.at(-1) ?? ''));
+    assert.notEqual(await hello(fixture, alice), '<hello>');
+    assert.equal(await hello(fixture, stranger), '<hello>');
     // Established connections keep working.
     old.write('still');
     assert.equal(String((await once(old, 'data'))[0]), '<still>');
@@ -212,16 +214,16 @@ describe('PemFiles', () => {
   it('reloads a truststore despite an expired certificate, and defers a future one', async () => {
     const keyFile = writePem(directory, 'late.pem', ours.issue({ ...SERVER, days: [-3, -1] }));
     const trust = writePem(directory, 'late-ca.pem', ours.pem);
-    const seat = await open({ keyFile, trustFile: trust, reloadsFiles: true });
-    const reloads = () => seat.log.filter((line) => line.includes('New connections use')).length;
-    assert.equal(await hello(seat, alice, { rejectUnauthorized: false }), '<hello>');
+    const fixture = await open({ keyFile, trustFile: trust, reloadsFiles: true });
+    const reloads = () => fixture.log.filter((line) => line.includes('New connections use')).length;
+    assert.equal(await hello(fixture, alice, { rejectUnauthorized: false }), '<hello>');
     writePem(directory, 'late-ca.pem', theirs.pem);
     await until(() => reloads() === 1);
-    assert.notEqual(await hello(seat, alice, { rejectUnauthorized: false }), '<hello>');
+    assert.notEqual(await hello(fixture, alice, { rejectUnauthorized: false }), '<hello>');
     const early = new Authority('Early', { days: [4.5 / 86_400, 90] }, ours);
     writePem(directory, 'late.pem', early.issue(SERVER) + early.pem);
     await until(() => reloads() === 2);
-    assert.equal(await hello(seat, stranger), '<hello>');
+    assert.equal(await hello(fixture, stranger), '<hello>');
   });
 
   it('starts with a certificate outside its validity period, and warns of it', async () => {
@@ -230,8 +232,8 @@ describe('PemFiles', () => {
       [[1, 3], /^warn Peers that verify .*: the certificate of "CN=server" is not valid before /],
     ] as const) {
       const keyFile = writePem(directory, 'stale.pem', ours.issue({ ...SERVER, days }));
-      const seat = await open({ keyFile });
-      assert.match(seat.log[1] ?? '', says);
+      const fixture = await open({ keyFile });
+      assert.match(fixture.log[1] ?? '', says);
     }
   });
 });

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import tls from 'node:tls';
 import { Authority, CN, der, extension, type Holder } from './certificates.test-kit.ts';
-import { hello, open, ours, useSeats } from './tls-seat.test-kit.ts';
+import { hello, open, ours, useSeats } from './tls-fixture.test-kit.ts';
 
 useSeats();
 
@@ -42,34 +42,34 @@ describe('presentedChain', () => {
   for (const [name, sent, isAdmitted, leakCount] of ROWS) {
     it(`does not leak with each connection for a chain ${name}`, async ({ mock }) => {
       const leaking = mock.method(tls.TLSSocket.prototype, 'getPeerX509Certificate');
-      const [seat, pem] = [await open(), chainOf(lower, sent)];
+      const [fixture, pem] = [await open(), chainOf(lower, sent)];
       for (let count = 0; count < 3; count++) {
-        assert.equal((await hello(seat, pem)) === '<hello>', isAdmitted);
+        assert.equal((await hello(fixture, pem)) === '<hello>', isAdmitted);
       }
       assert.equal(leaking.mock.callCount(), leakCount);
     });
   }
 
   it('does not use the chain of one peer for another', async () => {
-    const seat = await open();
-    assert.equal(await hello(seat, chainOf(lower, [upper, lower])), '<hello>');
-    assert.notEqual(await hello(seat, chainOf(lower, [strictUpper, lower])), '<hello>');
+    const fixture = await open();
+    assert.equal(await hello(fixture, chainOf(lower, [upper, lower])), '<hello>');
+    assert.notEqual(await hello(fixture, chainOf(lower, [strictUpper, lower])), '<hello>');
   });
 
   it('reads the chain of a refused peer again after ten minutes', async ({ mock }) => {
-    const [seat, own] = [await open(), chainOf(lower, [])];
-    assert.notEqual(await hello(seat, own + strictUpper.pem + lower.pem), '<hello>');
+    const [fixture, own] = [await open(), chainOf(lower, [])];
+    assert.notEqual(await hello(fixture, own + strictUpper.pem + lower.pem), '<hello>');
     const laterMs = Date.now() + 601_000;
     mock.method(Date, 'now', () => laterMs);
-    assert.equal(await hello(seat, own + upper.pem + lower.pem), '<hello>');
+    assert.equal(await hello(fixture, own + upper.pem + lower.pem), '<hello>');
   });
 
   it('reads a chain again once a remembered issuer has expired', async ({ mock }) => {
-    const [seat, own] = [await open(), chainOf(lower, [])];
+    const [fixture, own] = [await open(), chainOf(lower, [])];
     const brief = new Authority('Upper', { ...sameUpper, days: [-1, 1] }, ours);
-    assert.equal(await hello(seat, own + brief.pem + lower.pem), '<hello>');
+    assert.equal(await hello(fixture, own + brief.pem + lower.pem), '<hello>');
     const laterMs = Date.now() + 2 * 86_400_000;
     mock.method(Date, 'now', () => laterMs);
-    assert.notEqual(await hello(seat, own + strictUpper.pem + lower.pem), '<hello>');
+    assert.notEqual(await hello(fixture, own + strictUpper.pem + lower.pem), '<hello>');
   });
 });

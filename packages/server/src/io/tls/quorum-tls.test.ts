@@ -21,7 +21,7 @@ import {
   trustFile,
   until,
   useSeats,
-} from './tls-seat.test-kit.ts';
+} from './tls-fixture.test-kit.ts';
 
 useSeats();
 

@@ -15,7 +15,7 @@ import {
   Holder,
   keyUsage,
   pemOf,
-  type WantedAuthority,
+  type AuthoritySpec,
 } from './certificates.test-kit.ts';
 import {
   type CrlOptions,
@@ -60,7 +60,7 @@ export class RevocationLab {
     });
   }
 
-  authority(sources: Sources, wanted: WantedAuthority = {}, issuer: Holder = this.root): Holder {
+  authority(sources: Sources, wanted: AuthoritySpec = {}, issuer: Holder = this.root): Holder {
     return this.#issue(sources, (own) => {
       const extensions = [...own, ...(wanted.extensions ?? [])];
       return new Authority(`Under ${issuer.subject[0]?.[1]}`, { ...wanted, extensions }, issuer);
@@ -116,7 +116,7 @@ function indirect(
   name: string,
   refusal: RegExp | null,
   [ofLeaf, ofIssuer]: readonly [Sources, Sources],
-  wanted: WantedAuthority = {},
+  wanted: AuthoritySpec = {},
 ): RevocationCase {
   const make = (lab: RevocationLab): Holder[] => {
     const issuer = lab.authority(ofIssuer, wanted);

@@ -15,7 +15,7 @@ import { orElse } from '../../config/attempt.ts';
 import type { TlsIdentity } from '../../config/tls-settings.ts';
 import type { LogLevel } from '../../peer/api/ready.ts';
 import type { HandshakeCounts } from '../../peer/context/server-stats.ts';
-import { Strangers } from '../../peer/context/strangers.ts';
+import { WrongProtocolLog } from '../../peer/context/wrong-protocol-log.ts';
 import type { Preface } from '../net/net.ts';
 import { isNamed } from './certificate-hosts.ts';
 import { certificateSubject, identitiesOf } from './certificate-subject.ts';
@@ -79,7 +79,7 @@ export class TlsAcceptor {
   readonly #parts: AcceptorParts;
   readonly #server: TlsServer;
   readonly #log: Log;
-  readonly #strangers: Strangers;
+  readonly #strangers: WrongProtocolLog;
   readonly #counts: HandshakeCounts;
   /** Unfinished handshakes, keyed by both endpoints, oldest first. */
   readonly #newcomers = new Map<string, Newcomer>();
@@ -93,7 +93,7 @@ export class TlsAcceptor {
     this.#log = log;
     this.#queue = new HandshakeQueue(parts.pace);
     this.trust = new PeerTrust(settings.revocation, (message) => log('warn', message));
-    this.#strangers = new Strangers({
+    this.#strangers = new WrongProtocolLog({
       nowMs: () => performance.now(),
       log: (level, _source, message) => log(level, message),
     });

@@ -22,23 +22,26 @@ import {
   stranger,
   until,
   useSeats,
-} from './tls-seat.test-kit.ts';
+} from './tls-fixture.test-kit.ts';
 import { TlsServer } from './tls-server.ts';
 
 useSeats();
 
 describe('TlsFront, a secure port', () => {
   it('carries bytes both ways and identifies the client by its certificate', async () => {
-    const seat = await open();
-    assert.equal(await hello(seat, alice), '<hello>');
-    assert.deepEqual(openings(seat), ['client over TLS x509 CN=alice,O=Acme\\, Inc.']);
-    assert.match(seat.log[0] ?? '', /^info Serving TLS with the certificate of "CN=server", valid/);
-    assert.equal(seat.log.length, 1);
+    const fixture = await open();
+    assert.equal(await hello(fixture, alice), '<hello>');
+    assert.deepEqual(openings(fixture), ['client over TLS x509 CN=alice,O=Acme\\, Inc.']);
+    assert.match(
+      fixture.log[0] ?? '',
+      /^info Serving TLS with the certificate of "CN=server", valid/,
+    );
+    assert.equal(fixture.log.length, 1);
   });
 
   it('carries long streams, and closes after the last byte', async () => {
-    const seat = await open();
-    const { machine } = seat.world;
+    const fixture = await open();
+    const { machine } = fixture.world;
     const total = 5 << 20;
     let received = 0;
     machine.onInput = (heard, output) => {
@@ -48,7 +51,7 @@ describe('TlsFront, a secure port', () => {
       machine.write(output, `${'y'.repeat(total)}end`);
       output.closeAfterFlush = true;
     };
-    const socket = connect(seat, alice);
+    const socket = connect(fixture, alice);
     socket.write(Buffer.alloc(total));
     const text = await readToEnd(socket);
     assert.equal(received, total);
@@ -57,12 +60,12 @@ describe('TlsFront, a secure port', () => {
   });
 
   it('does not resume sessions: each client is checked against the current CAs', async () => {
-    const seat = await open();
-    const first = connect(seat, alice, { maxVersion: 'TLSv1.2' });
+    const fixture = await open();
+    const first = connect(fixture, alice, { maxVersion: 'TLSv1.2' });
     await once(first, 'secureConnect');
     const session = first.getSession();
     assert.ok(session !== undefined);
-    const second = connect(seat, alice, { session, maxVersion: 'TLSv1.2' });
+    const second = connect(fixture, alice, { session, maxVersion: 'TLSv1.2' });
     await once(second, 'secureConnect');
     assert.equal(second.isSessionReused(), false);
     first.destroy();
@@ -115,24 +118,24 @@ describe('TlsFront, a secure port', () => {
   ];
   for (const [name, changes, pem, more, says] of refused) {
     it(`refuses a client ${name}`, async () => {
-      const seat = await open(changes);
-      assert.notEqual(await hello(seat, pem, more), '<hello>');
-      await until(() => seat.log.length > 1);
-      assert.match(seat.log[1] ?? '', /^warn Refused TLS with \/127\.0\.0\.1:\d+: /);
-      assert.match(seat.log[1] ?? '', says);
-      assert.deepEqual(openings(seat), []);
+      const fixture = await open(changes);
+      assert.notEqual(await hello(fixture, pem, more), '<hello>');
+      await until(() => fixture.log.length > 1);
+      assert.match(fixture.log[1] ?? '', /^warn Refused TLS with \/127\.0\.0\.1:\d+: /);
+      assert.match(fixture.log[1] ?? '', says);
+      assert.deepEqual(openings(fixture), []);
     });
   }
 
   it('logs a client that does not use TLS once, and disconnects it', async () => {
-    const seat = await open();
+    const fixture = await open();
     for (const said of ['a connect request of a plain client', 'ruok', 'GET / HTTP/1.1\r\n\r\n']) {
-      const socket = await seat.world.connect();
+      const socket = await fixture.world.connect();
       socket.write(said);
       assert.equal(await readToEnd(socket), '');
     }
-    assert.deepEqual(openings(seat), []);
-    const [, plain, http, ...more] = seat.log.filter((line) => !line.startsWith('debug'));
+    assert.deepEqual(openings(fixture), []);
+    const [, plain, http, ...more] = fixture.log.filter((line) => !line.startsWith('debug'));
     assert.match(plain ?? '', /127\.0\.0\.1: it does not speak TLS at the secureClientPort\. Cl/);
     assert.match(http ?? '', /it speaks HTTP at the secureClientPort/);
     assert.deepEqual(more, []);
@@ -140,9 +143,9 @@ describe('TlsFront, a secure port', () => {
 
   it('admits a client without a certificate anonymously if none is required', async () => {
     for (const clientAuth of ['want', 'none'] as const) {
-      const seat = await open({ clientAuth });
-      assert.equal(await hello(seat, null), '<hello>');
-      assert.deepEqual(openings(seat), ['client over TLS']);
+      const fixture = await open({ clientAuth });
+      assert.equal(await hello(fixture, null), '<hello>');
+      assert.deepEqual(openings(fixture), ['client over TLS']);
     }
     const asked = await open({ clientAuth: 'want' });
     assert.equal(await hello(asked, alice), '<hello>');
@@ -153,32 +156,35 @@ describe('TlsFront, a secure port', () => {
   });
 
   it('admits a certificate that names the address if that is required', async () => {
-    const seat = await open({ checksClientAddress: true });
-    assert.equal(await hello(seat, ours.issue({ subject: ALICE, ips: ['127.0.0.1'] })), '<hello>');
+    const fixture = await open({ checksClientAddress: true });
+    assert.equal(
+      await hello(fixture, ours.issue({ subject: ALICE, ips: ['127.0.0.1'] })),
+      '<hello>',
+    );
   });
 
   it('counts refused certificates as failed handshakes', async () => {
-    const seat = await open();
-    for (const pem of [null, stale, stranger, alice]) await hello(seat, pem);
-    assert.deepEqual(seat.handshakes, { outstanding: 0, failed: 3, refused: 0 });
+    const fixture = await open();
+    for (const pem of [null, stale, stranger, alice]) await hello(fixture, pem);
+    assert.deepEqual(fixture.handshakes, { outstanding: 0, failed: 3, refused: 0 });
   });
 
   it('limits handshakes in progress, and forgets those that fail', async () => {
-    const seat = await open({ handshakesMax: 2 });
+    const fixture = await open({ handshakesMax: 2 });
     for (let count = 0; count < 6; count++) {
-      assert.notEqual(await hello(seat, null), '<hello>');
-      const plain = await seat.world.connect();
+      assert.notEqual(await hello(fixture, null), '<hello>');
+      const plain = await fixture.world.connect();
       plain.end('x');
       await readToEnd(plain);
     }
-    assert.equal(await hello(seat, alice), '<hello>');
-    const silent = [await seat.world.connect(), await seat.world.connect()];
-    assert.notEqual(await hello(seat, alice), '<hello>');
-    assert.match(seat.log.at(-1) ?? '', /2 handshakes are already in progress/);
+    assert.equal(await hello(fixture, alice), '<hello>');
+    const silent = [await fixture.world.connect(), await fixture.world.connect()];
+    assert.notEqual(await hello(fixture, alice), '<hello>');
+    assert.match(fixture.log.at(-1) ?? '', /2 handshakes are already in progress/);
     // The oldest silent connection is soon evicted, long before its handshake would time out.
     const gone = silent.map((socket) => once(socket.resume(), 'close'));
     const untilMs = performance.now() + 8000;
-    while ((await hello(seat, alice)) !== '<hello>') {
+    while ((await hello(fixture, alice)) !== '<hello>') {
       assert.ok(performance.now() < untilMs, 'nobody makes room');
     }
     await gone[0];
@@ -190,10 +196,10 @@ describe('TlsFront, a secure port', () => {
 
 describe('TlsFront, a port between servers', () => {
   it('closes the oldest of too many silent connections to admit the newest', async () => {
-    const seat = await open({ handshakesMax: 2, closesOldest: true }, 'client');
-    const silent = [await seat.world.connect(), await seat.world.connect()];
+    const fixture = await open({ handshakesMax: 2, closesOldest: true }, 'client');
+    const silent = [await fixture.world.connect(), await fixture.world.connect()];
     const [first, second] = silent.map((socket) => once(socket, 'close'));
-    assert.equal(await hello(seat, alice), '<hello>');
+    assert.equal(await hello(fixture, alice), '<hello>');
     await first;
     assert.equal(silent[1]?.destroyed, false);
     silent[1]?.destroy();
@@ -203,25 +209,25 @@ describe('TlsFront, a port between servers', () => {
 
 describe('TlsFront, a unified port', () => {
   it('accepts plain and TLS connections, distinguished by the first byte', async () => {
-    const seat = await open({}, 'client');
-    assert.equal(await hello(seat, alice), '<hello>');
-    const plain = await seat.world.connect();
+    const fixture = await open({}, 'client');
+    assert.equal(await hello(fixture, alice), '<hello>');
+    const plain = await fixture.world.connect();
     plain.write('ruok');
     assert.equal(String((await once(plain, 'data'))[0]), '<ruok>');
     plain.destroy();
-    assert.deepEqual(openings(seat), ['client over TLS x509 CN=alice,O=Acme\\, Inc.', 'client']);
+    assert.deepEqual(openings(fixture), ['client over TLS x509 CN=alice,O=Acme\\, Inc.', 'client']);
   });
 
   it('accepts both when they arrive byte by byte', async () => {
-    const seat = await open({}, 'client');
-    const plain = await seat.world.connect();
+    const fixture = await open({}, 'client');
+    const plain = await fixture.world.connect();
     plain.setNoDelay(true);
     plain.write('r');
     assert.equal(String((await once(plain, 'data'))[0]), '<r>');
     plain.destroy();
     // The client connects through a relay that forwards one byte at a time.
     const relay = net.createServer((near) => {
-      const far = net.connect({ port: seat.world.port, host: '127.0.0.1', noDelay: true });
+      const far = net.connect({ port: fixture.world.port, host: '127.0.0.1', noDelay: true });
       near.on('data', (chunk: Buffer) => {
         for (const byte of chunk) far.write(Buffer.from([byte]));
       });
@@ -231,20 +237,20 @@ describe('TlsFront, a unified port', () => {
     relay.listen(0, '127.0.0.1');
     await once(relay, 'listening');
     const { port } = relay.address() as net.AddressInfo;
-    assert.equal(await hello(seat, alice, { port }), '<hello>');
+    assert.equal(await hello(fixture, alice, { port }), '<hello>');
     relay.close();
   });
 
   it('validates certificates like a secure port, and forgets silent disconnects', async () => {
-    const seat = await open({ handshakesMax: 2 }, 'client');
-    assert.notEqual(await hello(seat, null), '<hello>');
+    const fixture = await open({ handshakesMax: 2 }, 'client');
+    assert.notEqual(await hello(fixture, null), '<hello>');
     for (let count = 0; count < 5; count++) {
-      const socket = await seat.world.connect();
+      const socket = await fixture.world.connect();
       socket.end();
       await readToEnd(socket);
     }
-    assert.equal(await hello(seat, alice), '<hello>');
-    assert.match(openings(seat).join(), /^client over TLS x509/);
+    assert.equal(await hello(fixture, alice), '<hello>');
+    assert.match(openings(fixture).join(), /^client over TLS x509/);
   });
 });
 

@@ -8,7 +8,7 @@ import net from 'node:net';
 import { it } from 'node:test';
 import { Authority, writePem } from './certificates.test-kit.ts';
 import { QuorumTls } from './quorum-tls.ts';
-import { directory, SERVER, SETTINGS, until, useSeats } from './tls-seat.test-kit.ts';
+import { directory, SERVER, SETTINGS, until, useSeats } from './tls-fixture.test-kit.ts';
 
 useSeats();
 

@@ -18,13 +18,13 @@ const WORK = 'version-2';
 /** Records that an archive existed, so that the working files are never mistaken for the backup. */
 export const MARK_FILE = 'zabra.archived';
 
-/** Returns the archive directory, which is `place` or a subdirectory of it, or null. */
-export function archiveAt(place: string): string | null {
+/** Returns the archive directory, which is `location` or a subdirectory of it, or null. */
+export function archiveAt(location: string): string | null {
   const isArchive = (directory: string): boolean =>
     fs.existsSync(path.join(directory, MANIFEST_FILE));
-  const inside = path.join(place, ARCHIVE);
-  if (isArchive(inside) || fs.existsSync(path.join(place, MARK_FILE))) return inside;
-  return isArchive(place) ? place : null;
+  const inside = path.join(location, ARCHIVE);
+  if (isArchive(inside) || fs.existsSync(path.join(location, MARK_FILE))) return inside;
+  return isArchive(location) ? location : null;
 }
 
 export function earlierBackupOf(archive: string): string | null {
@@ -39,7 +39,7 @@ export function workOf(directory: string): string {
 /** Prepares a scheduled backup's directory and returns its archive. Throws if a server owns it. */
 export async function prepareDirectory(
   directory: string,
-  say: (line: string) => void,
+  print: (line: string) => void,
 ): Promise<string> {
   makePrivateDirectory(directory);
   const archive = path.join(directory, ARCHIVE);
@@ -57,7 +57,7 @@ export async function prepareDirectory(
     throw new Error(`Cannot save backups in "${directory}": ${reason}`);
   }
   if (fs.existsSync(workOf(directory)) && !fs.existsSync(archive))
-    await keepEarlier(directory, say);
+    await keepEarlier(directory, print);
   makePrivateDirectory(archive);
   return archive;
 }
@@ -75,13 +75,13 @@ function isRecorders(directory: string): boolean {
   return /^zabra\.healthPort=0$/m.test(text) && /^admin\.snapshot\.intervalInMS=0$/m.test(text);
 }
 
-async function keepEarlier(directory: string, say: (line: string) => void): Promise<void> {
+async function keepEarlier(directory: string, print: (line: string) => void): Promise<void> {
   const work = workOf(directory);
   // The earlier release may still be recording.
-  await (await lockData({ log: work, snap: work }, { log: say, onLost: say })).release();
+  await (await lockData({ log: work, snap: work }, { log: print, onLost: print })).release();
   const earlier = path.join(directory, EARLIER);
   makePrivateDirectory(earlier);
   fs.renameSync(work, path.join(earlier, WORK));
   for (const changed of [earlier, directory]) syncPath(changed);
-  say(`Moved a backup made by an earlier release to "${earlier}". Zabra never deletes it`);
+  print(`Moved a backup made by an earlier release to "${earlier}". Zabra never deletes it`);
 }

@@ -45,7 +45,7 @@ export class Archiver {
   readonly #writer: ArchiveWriter;
   readonly #recording: Recording;
   readonly #policy: ArchivePolicy;
-  readonly #say: (line: string) => void;
+  readonly #print: (line: string) => void;
   /** The recorder's last serving epoch. Its data is committed until it accepts another epoch. */
   #servingEpoch = -1;
   #stalledCount = 0;
@@ -56,12 +56,12 @@ export class Archiver {
     writer: ArchiveWriter,
     recording: Recording,
     policy: ArchivePolicy,
-    say: (line: string) => void,
+    print: (line: string) => void,
   ) {
     this.#writer = writer;
     this.#recording = recording;
     this.#policy = policy;
-    this.#say = say;
+    this.#print = print;
     this.#dueMs = (writer.range?.snapshots.at(-1)?.timeMs ?? 0) + policy.scheduleMs;
   }
 
@@ -115,11 +115,11 @@ export class Archiver {
     const range = writer.addSnapshot(recording.work, zxid, nowMs);
     writer.save();
     this.#stalledCount = 0;
-    if (last !== undefined && range !== last) this.#say(breakText(last, range));
+    if (last !== undefined && range !== last) this.#print(breakText(last, range));
     const isSame = range.snapshots.at(-1) === newest;
-    this.#say(`${timeText(nowMs)} ${isSame ? 'no change since' : 'snapshot of'} ${hex(zxid)}`);
+    this.#print(`${timeText(nowMs)} ${isSame ? 'no change since' : 'snapshot of'} ${hex(zxid)}`);
     this.#dueMs = nowMs + this.#policy.scheduleMs;
-    applyRetention(writer, this.#policy, nowMs, this.#say);
+    applyRetention(writer, this.#policy, nowMs, this.#print);
   }
 }
 

@@ -20,11 +20,11 @@ export function lockArchive(
 export function openPruned(
   archive: string,
   policy: ArchivePolicy,
-  say: (line: string) => void,
+  print: (line: string) => void,
 ): Promise<ArchiveWriter> {
   return withRoom(archive, policy, () => {
     const writer = new ArchiveWriter(archive);
-    applyRetention(writer, policy, Date.now(), say);
+    applyRetention(writer, policy, Date.now(), print);
     return Promise.resolve(writer);
   });
 }

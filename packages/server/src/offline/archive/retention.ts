@@ -15,15 +15,15 @@ export interface ArchivePolicy {
   readonly keep: number;
 }
 
-type Say = (line: string) => void;
+type Print = (line: string) => void;
 
 export function applyRetention(
   writer: ArchiveWriter,
   policy: ArchivePolicy,
   nowMs: number,
-  say: Say,
+  print: Print,
 ): void {
-  const surplus = dropSurplus(writer.directory, writer.ranges, policy, nowMs, say);
+  const surplus = dropSurplus(writer.directory, writer.ranges, policy, nowMs, print);
   if (surplus.length === 0) return;
   writer.save();
   remove(surplus);
@@ -47,7 +47,7 @@ function dropSurplus(
   ranges: Range[],
   { keep, scheduleMs }: ArchivePolicy,
   nowMs: number,
-  say: Say,
+  print: Print,
 ): readonly string[] {
   if (keep === 0) return [];
   const sinceMs = nowMs - (keep - 1) * scheduleMs;
@@ -56,7 +56,7 @@ function dropSurplus(
   const latest = Math.min(all.length - keep, (firstYoung < 0 ? all.length : firstYoung) - 1);
   const oldest = all.slice(1, Math.max(1, latest + 1)).findLast(({ range, snapshot }) => {
     const damage = whyDamaged(directory, range, snapshot);
-    if (damage !== null) say(`${damage}. Keeping an older snapshot in its place`);
+    if (damage !== null) print(`${damage}. Keeping an older snapshot in its place`);
     return damage === null;
   });
   if (oldest === undefined) return [];

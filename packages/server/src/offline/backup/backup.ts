@@ -11,21 +11,21 @@ import { type Range, readManifest } from '../archive/manifest.ts';
 import type { Moment } from '../cut.ts';
 import { isHistory, type StoredState } from '../stored-history.ts';
 import { loadDirectory } from './directory-backup.ts';
-import { loadSnapshot, type Wanted } from './snapshot-backup.ts';
+import { loadSnapshot, type LoadOptions } from './snapshot-backup.ts';
 
 /** A running scheduled backup confirms within this delay that it covers a point in time. */
 const CONFIRMATION_MS = 4000;
 const POLL_MS = 100;
 
-export function checkExists(place: string): void {
-  if (!fs.existsSync(place)) throw new Error(`Cannot read "${place}": there is no such file`);
+export function checkExists(location: string): void {
+  if (!fs.existsSync(location)) throw new Error(`Cannot read "${location}": there is no such file`);
 }
 
 /** Loads exactly the state at the requested point, or rejects with the reason. */
-export async function loadBackup(place: string, wanted: Wanted): Promise<StoredState> {
-  checkExists(place);
+export async function loadBackup(location: string, wanted: LoadOptions): Promise<StoredState> {
+  checkExists(location);
   const { moment, timeline = null } = wanted;
-  const archive = archiveAt(place);
+  const archive = archiveAt(location);
   if (archive !== null) {
     const ranges = await rangesReaching(archive, moment);
     const earlier = earlierBackupOf(archive);
@@ -35,9 +35,11 @@ export async function loadBackup(place: string, wanted: Wanted): Promise<StoredS
     return await loadDirectory(earlier, wanted);
   }
   if (timeline !== null) {
-    throw new Error(`Cannot use --timeline with "${place}": it is not a scheduled backup`);
+    throw new Error(`Cannot use --timeline with "${location}": it is not a scheduled backup`);
   }
-  return isHistory(place) ? await loadDirectory(place, wanted) : loadSnapshot(place, wanted);
+  return isHistory(location)
+    ? await loadDirectory(location, wanted)
+    : loadSnapshot(location, wanted);
 }
 
 async function rangesReaching(archive: string, moment: Moment | null): Promise<readonly Range[]> {

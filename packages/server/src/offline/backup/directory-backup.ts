@@ -20,14 +20,14 @@ import { historyAt, isConfiguration, loadHistory } from '../stored-history.ts';
 import { withReader } from '../with-reader.ts';
 import { isRestored } from './restored-directory.ts';
 import { loadSaved } from './saved-snapshots.ts';
-import type { Wanted } from './snapshot-backup.ts';
+import type { LoadOptions } from './snapshot-backup.ts';
 
 /** Refuses a directory of several backups, or a server's files next to saved snapshots. */
-function refuseSeveral(place: string, { snap }: DataDirectories): void {
-  if (isConfiguration(place) || snap === path.resolve(place)) return;
-  const names = fs.readdirSync(place).sort();
+function refuseSeveral(location: string, { snap }: DataDirectories): void {
+  if (isConfiguration(location) || snap === path.resolve(location)) return;
+  const names = fs.readdirSync(location).sort();
   const refuse = (reason: string): never => {
-    throw new Error(`Cannot use "${place}": ${reason}. Specify the path of the backup to use`);
+    throw new Error(`Cannot use "${location}": ${reason}. Specify the path of the backup to use`);
   };
   if (fs.existsSync(snap) && fs.readdirSync(snap).length > 0) {
     const saved = names.find((name) => /(?:^|\.)snapshot(?:\.|$)|\.gz$/.test(name));
@@ -39,11 +39,11 @@ function refuseSeveral(place: string, { snap }: DataDirectories): void {
 }
 
 /** Throws unless the location has snapshots and its log directory can be determined. */
-export function directoriesOf(place: string): DataDirectories {
-  const { directories, logPlace } = surveyLocation(place);
-  if (logPlace !== 'here') {
+export function directoriesOf(location: string): DataDirectories {
+  const { directories, logLocation } = surveyLocation(location);
+  if (logLocation !== 'here') {
     throw new Error(
-      `Cannot read "${place}": it has no transaction log. The server may use a separate ` +
+      `Cannot read "${location}": it has no transaction log. The server may use a separate ` +
         'dataLogDir. Specify a zoo.cfg that names both directories, or one snapshot file. ' +
         '"zabra snapshot restore --log-copy" restores a copy of both directories unchanged',
     );
@@ -55,75 +55,81 @@ export function directoriesOf(place: string): DataDirectories {
  * Throws unless the location has a server's directories. The log is `unknown` if there is none:
  * nothing has been written yet, or an Apache server, which leaves no mark, keeps it elsewhere.
  */
-export function surveyLocation(place: string) {
-  const directories = historyAt(place);
+export function surveyLocation(location: string) {
+  const directories = historyAt(location);
   const missing = [directories.snap, directories.log].find((one) => !fs.existsSync(one));
   if (missing !== undefined) {
-    refuseSeveral(place, directories);
-    throw new Error(`Cannot read "${place}": it has no snapshot, and "${missing}" does not exist`);
+    refuseSeveral(location, directories);
+    throw new Error(
+      `Cannot read "${location}": it has no snapshot, and "${missing}" does not exist`,
+    );
   }
   const survey = withReader(directories, surveyDirectories);
   const { logNames, snapNames, segments } = survey;
   const isServers =
     snapNames.includes(CURRENT_EPOCH_FILE) || path.basename(directories.snap) === 'version-2';
   const hasLog = segments.length > 0 || logNames.includes(WATERMARK_FILE);
-  const isOneDirectory = directories.snap === directories.log && !isConfiguration(place);
+  const isOneDirectory = directories.snap === directories.log && !isConfiguration(location);
   if (isOneDirectory && snapNames.includes(LOG_MARK)) {
-    return { directories, logPlace: 'elsewhere' } as const;
+    return { directories, logLocation: 'elsewhere' } as const;
   }
   if (isOneDirectory && isServers && !hasLog && !isRestored(directories, survey)) {
-    return { directories, logPlace: 'unknown' } as const;
+    return { directories, logLocation: 'unknown' } as const;
   }
-  refuseSeveral(place, directories);
-  return { directories, logPlace: 'here' } as const;
+  refuseSeveral(location, directories);
+  return { directories, logLocation: 'here' } as const;
 }
 
-export async function loadDirectory(place: string, wanted: Wanted): Promise<StoredState> {
-  const directories = directoriesOf(place);
+export async function loadDirectory(location: string, wanted: LoadOptions): Promise<StoredState> {
+  const directories = directoriesOf(location);
   const survey = withReader(directories, surveyDirectories);
   const hasLog = survey.segments.length > 0 || survey.logNames.includes(WATERMARK_FILE);
   const stored = hasLog
-    ? await loadWithLog(place, directories, survey, wanted.moment)
-    : loadSaved(place, directories, wanted);
+    ? await loadWithLog(location, directories, survey, wanted.moment)
+    : loadSaved(location, directories, wanted);
   // `zabra k8s backup` puts the zxid into the name.
-  const named = /^zookeeper-\d{8}T\d{6}Z-0x([0-9a-f]+)$/.exec(path.basename(place))?.[1];
+  const named = /^zookeeper-\d{8}T\d{6}Z-0x([0-9a-f]+)$/.exec(path.basename(location))?.[1];
   const endZxid = named === undefined || wanted.moment !== null ? 0 : zxidFromHex(named);
   if (stored.state.lastProcessedZxid < endZxid && counterOf(endZxid) > 0) {
     const end = hex(stored.state.lastProcessedZxid);
-    throw new Error(`Cannot use "${place}": its data ends at ${end}, but its name says 0x${named}`);
+    throw new Error(
+      `Cannot use "${location}": its data ends at ${end}, but its name says 0x${named}`,
+    );
   }
   const { accepted, current } = withReader(directories, readEpochs);
   const newest = [survey.segments.at(-1), survey.snapshots[0]].map((one) =>
     epochOf(one?.zxid ?? 0),
   );
   const epoch = Math.max(stored.epoch, accepted ?? 0, current ?? 0, ...newest);
-  if (isConfiguration(place) || !isRestored(directories, survey)) return { ...stored, epoch };
+  if (isConfiguration(location) || !isRestored(directories, survey)) return { ...stored, epoch };
   // Apache's standalone server leaves no trace in dataDir until it takes a snapshot.
   const note =
-    `"${place}" holds a restored snapshot and no transaction log. If a server has since run ` +
+    `"${location}" holds a restored snapshot and no transaction log. If a server has since run ` +
     'on it with a separate dataLogDir, specify its zoo.cfg instead';
   return { ...stored, epoch, notes: [...stored.notes, note] };
 }
 
 async function loadWithLog(
-  place: string,
+  location: string,
   directories: DataDirectories,
   { snapshots: [newest] }: Survey,
   moment: Moment | null,
 ): Promise<StoredState> {
-  const { store, cut } = await loadHistory(place, moment);
+  const { store, cut } = await loadHistory(location, moment);
   const { state } = store;
   const zxid = state.lastProcessedZxid;
   const notes = store.events.flatMap(({ level, message }) => (level === 'warn' ? message : []));
   if (moment !== null) {
     const next = withReader(directories, (reader) => firstAfter(reader, zxid));
     const doubt = whyUncertain(moment, zxid, cut, next);
-    if (doubt !== null) throw new Error(`Cannot read "${place}" at that time or zxid: ${doubt}`);
+    if (doubt !== null) throw new Error(`Cannot read "${location}" at that time or zxid: ${doubt}`);
   } else if (newest !== undefined && newest.zxid > zxid && counterOf(newest.zxid) > 0) {
     const reason = `"${newest.name}" is damaged, and the log reaches only ${hex(zxid)}`;
-    throw new Error(`Cannot use "${place}": ${reason}. To read that far, add --at ${hex(zxid)}`);
+    throw new Error(`Cannot use "${location}": ${reason}. To read that far, add --at ${hex(zxid)}`);
   } else if (withReader(directories, readWatermark) === null) {
-    notes.push(`Not checked: no zabra.watermark file in "${place}", so the log may be incomplete`);
+    notes.push(
+      `Not checked: no zabra.watermark file in "${location}", so the log may be incomplete`,
+    );
   }
   return { state, timeMs: cut?.timeMs ?? null, epoch: epochOf(zxid), notes, damage: [] };
 }

@@ -21,17 +21,22 @@ import { directoriesOf } from './directory-backup.ts';
 import { type DirectorySurvey, surveyBackup } from './directory-survey.ts';
 import { loadSnapshot } from './snapshot-backup.ts';
 
-/** `logPlace` is the copy of a separate dataLogDir, if `place` does not lead to it. */
-export async function loadFileCopy(place: string, logPlace: string | null): Promise<StoredState> {
-  for (const one of [place, logPlace ?? place]) checkExists(one);
-  if (archiveAt(place) !== null || !isHistory(place)) {
-    throw new Error(`Cannot use --file-copy with "${place}": it is not a data directory`);
+/** `logLocation` is the copy of a separate dataLogDir, if `location` does not lead to it. */
+export async function loadFileCopy(
+  location: string,
+  logLocation: string | null,
+): Promise<StoredState> {
+  for (const one of [location, logLocation ?? location]) checkExists(one);
+  if (archiveAt(location) !== null || !isHistory(location)) {
+    throw new Error(`Cannot use --file-copy with "${location}": it is not a data directory`);
   }
   const directories =
-    logPlace === null ? directoriesOf(place) : { snap: filesOf(place), log: filesOf(logPlace) };
+    logLocation === null
+      ? directoriesOf(location)
+      : { snap: filesOf(location), log: filesOf(logLocation) };
   const isLogFile = (name: string): boolean => isSegmentName(name) || name === WATERMARK_FILE;
-  if (logPlace !== null && !fs.readdirSync(directories.log).some(isLogFile)) {
-    throw new Error(`Cannot use --log-copy "${logPlace}": it has no transaction log`);
+  if (logLocation !== null && !fs.readdirSync(directories.log).some(isLogFile)) {
+    throw new Error(`Cannot use --log-copy "${logLocation}": it has no transaction log`);
   }
   const found = surveyBackup(directories);
   // Snapshots with other names are not part of the history, such as those that a restore has kept.
@@ -39,7 +44,7 @@ export async function loadFileCopy(place: string, logPlace: string | null): Prom
     ...found,
     snapshots: found.snapshots.filter(({ name }) => isSnapshotName(name)),
   };
-  const stored = await latestState(place, directories, survey);
+  const stored = await latestState(location, directories, survey);
   const { lastProcessedZxid: zxid, database } = stored.state;
   const watermark = withReader(directories, readWatermark);
   const { accepted, current } = withReader(directories, readEpochs);
@@ -59,14 +64,14 @@ export async function loadFileCopy(place: string, logPlace: string | null): Prom
   return { ...stored, notes, epoch: Math.max(stored.epoch, epochOf(knownZxid), ...epochs) };
 }
 
-function filesOf(place: string): string {
-  const { snap } = dataDirectories(place, place);
-  return fs.existsSync(snap) ? snap : path.resolve(place);
+function filesOf(location: string): string {
+  const { snap } = dataDirectories(location, location);
+  return fs.existsSync(snap) ? snap : path.resolve(location);
 }
 
 /** Tries the end of each stretch of the log and each snapshot, newest first. */
 async function latestState(
-  place: string,
+  location: string,
   directories: DataDirectories,
   { runs, snapshots }: DirectorySurvey,
 ): Promise<StoredState> {
@@ -81,12 +86,12 @@ async function latestState(
         const stored = loadSnapshot(path.join(directories.snap, name), { moment: null });
         return { ...stored, notes: [...notes, ...stored.notes] };
       }
-      const { store, cut } = await loadHistory(place, { zxid }, directories);
+      const { store, cut } = await loadHistory(location, { zxid }, directories);
       const timeMs = cut?.timeMs ?? null;
       return { state: store.state, timeMs, epoch: epochOf(zxid), notes, damage: [] };
     } catch (error) {
       notes.push(`Skipping the state at ${hex(zxid)}: ${(error as Error).message}`);
     }
   }
-  throw new Error([`Cannot use "${place}": it has no complete state`, ...notes].join('\n  '));
+  throw new Error([`Cannot use "${location}": it has no complete state`, ...notes].join('\n  '));
 }

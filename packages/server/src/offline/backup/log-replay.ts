@@ -49,15 +49,17 @@ export interface Stretch {
 const SEPARATE_LOG = 'specify a zoo.cfg that names both dataDir and dataLogDir';
 
 /** Throws if the location has no history. For an archive, returns only the latest timeline. */
-export function stretchesOf(place: string): readonly Stretch[] {
-  checkExists(place);
-  const archive = archiveAt(place);
+export function stretchesOf(location: string): readonly Stretch[] {
+  checkExists(location);
+  const archive = archiveAt(location);
   if (archive === null) {
-    const { directories, logPlace } = surveyLocation(place);
-    if (logPlace === 'elsewhere') {
-      throw new Error(`Cannot read "${place}": its log is in another directory; ${SEPARATE_LOG}`);
+    const { directories, logLocation } = surveyLocation(location);
+    if (logLocation === 'elsewhere') {
+      throw new Error(
+        `Cannot read "${location}": its log is in another directory; ${SEPARATE_LOG}`,
+      );
     }
-    return [{ directories, lastZxid: ZXID_MAX, lacksLog: logPlace === 'unknown' }];
+    return [{ directories, lastZxid: ZXID_MAX, lacksLog: logLocation === 'unknown' }];
   }
   const ranges = readManifest(archive);
   const latest = ranges.filter(({ timeline }) => timeline === ranges.at(-1)?.timeline);
@@ -67,13 +69,15 @@ export function stretchesOf(place: string): readonly Stretch[] {
   });
 }
 
-export async function replayHistory(place: string, observer: ReplayObserver): Promise<void> {
+export async function replayHistory(location: string, observer: ReplayObserver): Promise<void> {
   let reached = ZXID_NONE;
-  const stretches = stretchesOf(place);
-  if (stretches.length === 0) throw new Error(`Cannot read "${place}": nothing is recorded yet`);
+  const stretches = stretchesOf(location);
+  if (stretches.length === 0) throw new Error(`Cannot read "${location}": nothing is recorded yet`);
   for (const stretch of stretches) {
     if (stretch.lacksLog === true) {
-      observer.onGap(`"${place}" has no transaction log yet. If it is elsewhere, ${SEPARATE_LOG}`);
+      observer.onGap(
+        `"${location}" has no transaction log yet. If it is elsewhere, ${SEPARATE_LOG}`,
+      );
     }
     const reader = new FileReader(stretch.directories);
     try {

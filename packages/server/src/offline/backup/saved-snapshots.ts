@@ -12,7 +12,7 @@ import { hex } from '../archive/manifest.ts';
 import { readSnapshotFile } from '../snapshot-file.ts';
 import type { StoredState } from '../stored-history.ts';
 import { type CheckedSnapshot, surveyBackup } from './directory-survey.ts';
-import { loadSnapshot, type Wanted } from './snapshot-backup.ts';
+import { loadSnapshot, type LoadOptions } from './snapshot-backup.ts';
 
 /** Subdirectories that indicate another kind of backup. */
 const BACKUP_PARTS = ['version-2', 'data/version-2', 'archive'];
@@ -20,27 +20,27 @@ const SERVER_FILE = /^(?:\.|zabra\.|(?:myid|acceptedEpoch|currentEpoch)$)/;
 
 /** Throws if a snapshot is damaged, unless its name rules it out as the one to load. */
 export function loadSaved(
-  place: string,
+  location: string,
   directories: DataDirectories,
-  wanted: Wanted,
+  wanted: LoadOptions,
 ): StoredState {
   const { snapshots, damage } = surveyBackup(directories);
   const { moment } = wanted;
   const [chosen, ...others] = snapshots
     .filter(({ heldZxid }) => moment === null || ('zxid' in moment && moment.zxid === heldZxid))
     .toSorted((a, b) => b.heldZxid - a.heldZxid || Number(!b.fault) - Number(!a.fault));
-  if (snapshots.length === 0) throw new Error(`Cannot read "${place}": it has no snapshot`);
+  if (snapshots.length === 0) throw new Error(`Cannot read "${location}": it has no snapshot`);
   if (chosen === undefined) {
     const held = snapshots.map(({ heldZxid }) => hex(heldZxid)).join(', ');
     const reason = `it has no transaction log, only snapshots at the zxids ${held}`;
-    throw new Error(`Cannot read "${place}" at that time or zxid: ${reason}`);
+    throw new Error(`Cannot read "${location}" at that time or zxid: ${reason}`);
   }
   if (chosen.fault !== null) {
-    throw new Error(`Cannot use "${place}": ${chosen.fault}. Specify another snapshot file`);
+    throw new Error(`Cannot use "${location}": ${chosen.fault}. Specify another snapshot file`);
   }
   const doubt = moment === null ? whyNotNewest(directories.snap, chosen, others) : null;
   if (doubt !== null)
-    throw new Error(`Cannot use "${place}": ${doubt}. Specify the path of the backup to use`);
+    throw new Error(`Cannot use "${location}": ${doubt}. Specify the path of the backup to use`);
   const stored = loadSnapshot(path.join(directories.snap, chosen.name), wanted);
   return { ...stored, notes: [...stored.notes, ...unread(directories.snap, snapshots)], damage };
 }

@@ -10,7 +10,7 @@ import type { Moment } from '../cut.ts';
 import { readSnapshotFile } from '../snapshot-file.ts';
 import { newestTrace, type StoredState } from '../stored-history.ts';
 
-export interface Wanted {
+export interface LoadOptions {
   /** The point to load; null means the end of the backup. */
   readonly moment: Moment | null;
   readonly timeline?: number | undefined;
@@ -20,7 +20,7 @@ export interface Wanted {
   readonly isTreeOnly?: boolean;
 }
 
-export function loadSnapshot(file: string, wanted: Wanted): StoredState {
+export function loadSnapshot(file: string, wanted: LoadOptions): StoredState {
   const { moment, acceptInexact, isTreeOnly } = wanted;
   const { state, tree, digest } = readSnapshotFile(file);
   const named = state.lastProcessedZxid;

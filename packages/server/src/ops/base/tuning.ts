@@ -8,23 +8,25 @@ const MIB = 1024 * KIB;
 
 // The memory budget; see `peer/overload/budget.ts`.
 
-/** A small server keeps this much, plus a part of its limit, for everything except data. */
-export const KEPT_SMALL_BYTES = 96 * MIB;
+/** A small server sets aside this much, plus a part of its limit, for everything except data. */
+export const OVERHEAD_SMALL_BYTES = 96 * MIB;
 /** Buffers and garbage grow with the limit. These five values define the documented capacity. */
-export const KEPT_SMALL_PART = 1 / 5;
-/** A large server keeps this much instead, plus a smaller part: its needs have stopped growing. */
-export const KEPT_LARGE_BYTES = 768 * MIB;
+export const OVERHEAD_SMALL_PART = 1 / 5;
+/**
+ * A large server sets aside this much instead, plus a smaller part: its needs have stopped growing.
+ */
+export const OVERHEAD_LARGE_BYTES = 768 * MIB;
 /** Covers the fragmentation of a large tree. */
-export const KEPT_LARGE_PART = 1 / 20;
+export const OVERHEAD_LARGE_PART = 1 / 20;
 /** A server below the documented minimum limit still stores something. */
 export const CAPACITY_PART_MIN = 1 / 4;
-/** Of the kept memory, for connections and watches: 2,000 connections at the minimum limit. */
+/** Of the overhead, for connections and watches: 2,000 connections at the minimum limit. */
 export const CLIENTS_PART = 0.2;
-/** Of the kept memory, for locks and sessions on a full server. */
+/** Of the overhead, for locks and sessions on a full server. */
 export const RESERVE_PART = 0.1;
-/** Of the kept memory, for the longest child list and for closing the largest session. */
+/** Of the overhead, for the longest child list and for closing the largest session. */
 export const OPERATION_PART = 0.05;
-/** Of the kept memory, for each buffer account: a dozen large messages at the minimum limit. */
+/** Of the overhead, for each buffer account: a dozen large messages at the minimum limit. */
 export const BUFFER_PART = 0.09;
 /** Queued requests and events are on the JavaScript heap, which has a limit of its own. */
 export const BUFFER_BYTES_MAX = 1024 * MIB;

@@ -56,7 +56,7 @@ export interface ReadOperation extends OperationFacts {
 export interface WriteLookup {
   find(opcode: number): WriteOperation | undefined;
   /** False for Keeper's operations on a server that does not offer them to its clients. */
-  isSpoken(opcode: number): boolean;
+  isSupported(opcode: number): boolean;
 }
 
 /** The part of the operation table that multiRead uses. */

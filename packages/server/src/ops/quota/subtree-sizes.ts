@@ -8,7 +8,7 @@ import { parentPath } from '@zabra/protocol';
 import type { DataTree } from '../../tree/data-tree.ts';
 
 /** Smaller subtrees are not cached. */
-const KEPT_COUNT_MIN = 256;
+const CACHED_COUNT_MIN = 256;
 
 interface Size {
   count: number;
@@ -16,27 +16,27 @@ interface Size {
 }
 
 export class SubtreeSizes {
-  readonly #kept = new Map<string, Size>();
+  readonly #cached = new Map<string, Size>();
   /** All path lengths ever cached. Avoids hashing every ancestor, which is quadratic. */
   readonly #lengths = new Set<number>();
 
   get isEmpty(): boolean {
-    return this.#kept.size === 0;
+    return this.#cached.size === 0;
   }
 
   /** Returns the subtree's size, including its root. Reports visited znodes to `onVisits`. */
   of({ nodes }: DataTree, path: string, onVisits: (count: number) => void): Readonly<Size> {
-    const known = this.#kept.get(path);
+    const known = this.#cached.get(path);
     if (known !== undefined) return known;
     const size = { count: 0, bytes: 0 };
     const root = nodes.find(path);
     if (root === 0) return size;
     nodes.forEachInSubtree(root, (ref) => {
-      if (++size.count % KEPT_COUNT_MIN === 0) onVisits(KEPT_COUNT_MIN);
+      if (++size.count % CACHED_COUNT_MIN === 0) onVisits(CACHED_COUNT_MIN);
       size.bytes += Math.max(nodes.dataBytes(ref), 0);
     });
-    if (size.count < KEPT_COUNT_MIN) return size;
-    this.#kept.set(path, size);
+    if (size.count < CACHED_COUNT_MIN) return size;
+    this.#cached.set(path, size);
     this.#lengths.add(path.length);
     return size;
   }
@@ -45,11 +45,11 @@ export class SubtreeSizes {
   onChanged(path: string, bytesMore: number, countMore: number): void {
     if (this.isEmpty) return;
     for (let at = path; at.length > 1; at = parentPath(at)) {
-      const size = this.#lengths.has(at.length) ? this.#kept.get(at) : undefined;
+      const size = this.#lengths.has(at.length) ? this.#cached.get(at) : undefined;
       if (size === undefined) continue;
       size.count += countMore;
       size.bytes += bytesMore;
-      if (size.count < KEPT_COUNT_MIN) this.#kept.delete(at);
+      if (size.count < CACHED_COUNT_MIN) this.#cached.delete(at);
     }
   }
 }

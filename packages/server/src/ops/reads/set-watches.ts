@@ -64,16 +64,16 @@ function catchUpData(c: ReadContext, watcher: Watcher, path: string, relativeZxi
   const { nodes } = c.database.tree;
   const ref = nodes.find(path);
   if (isVirtual(c, path)) c.database.watches.add(path, watcher.watcherId, WatchMode.DATA);
-  else if (ref === 0) tell(watcher, EventType.NODE_DELETED, path);
+  else if (ref === 0) notify(watcher, EventType.NODE_DELETED, path);
   else if (nodes.mzxid(ref) > relativeZxid) {
-    tellReader(c, watcher, EventType.NODE_DATA_CHANGED, path, ref);
+    notifyReader(c, watcher, EventType.NODE_DATA_CHANGED, path, ref);
   } else c.database.watches.add(path, watcher.watcherId, WatchMode.DATA);
 }
 
 function catchUpExist(c: ReadContext, watcher: Watcher, path: string): void {
   const ref = c.database.tree.nodes.find(path);
-  if (isVirtual(c, path)) tell(watcher, EventType.NODE_CREATED, path);
-  else if (ref !== 0) tellReader(c, watcher, EventType.NODE_CREATED, path, ref);
+  if (isVirtual(c, path)) notify(watcher, EventType.NODE_CREATED, path);
+  else if (ref !== 0) notifyReader(c, watcher, EventType.NODE_CREATED, path, ref);
   else c.database.watches.add(path, watcher.watcherId, WatchMode.DATA);
 }
 
@@ -81,10 +81,10 @@ function catchUpChild(c: ReadContext, watcher: Watcher, path: string, relativeZx
   const { nodes } = c.database.tree;
   const ref = nodes.find(path);
   if (isVirtual(c, path)) c.database.watches.add(path, watcher.watcherId, WatchMode.CHILD);
-  else if (ref === 0) tell(watcher, EventType.NODE_DELETED, path);
+  else if (ref === 0) notify(watcher, EventType.NODE_DELETED, path);
   // Once the sequence counter is exhausted, creates no longer change the pzxid.
   else if (nodes.pzxid(ref) > relativeZxid || nodes.cversion(ref) === SEQUENCE_MAX) {
-    tellReader(c, watcher, EventType.NODE_CHILDREN_CHANGED, path, ref);
+    notifyReader(c, watcher, EventType.NODE_CHILDREN_CHANGED, path, ref);
   } else c.database.watches.add(path, watcher.watcherId, WatchMode.CHILD);
 }
 
@@ -93,7 +93,7 @@ function isVirtual(c: ReadContext, path: string): boolean {
   return c.database.keeper?.find(path) !== undefined;
 }
 
-function tellReader(
+function notifyReader(
   c: ReadContext,
   watcher: Watcher,
   type: number,
@@ -101,10 +101,10 @@ function tellReader(
   ref: number,
 ): void {
   const acl = c.database.aclOf(ref);
-  if (acl !== null && c.database.permitsRead(acl, watcher.identities)) tell(watcher, type, path);
+  if (acl !== null && c.database.permitsRead(acl, watcher.identities)) notify(watcher, type, path);
 }
 
-function tell(watcher: Watcher, type: number, path: string): void {
+function notify(watcher: Watcher, type: number, path: string): void {
   watcher.onWatchEvent(type, path, ZXID_NONE);
 }
 

@@ -39,7 +39,7 @@ export class WatchBacklog {
   /** Called with the number of watches or changes that are examined without an event. */
   onLookups: (count: number) => void = () => undefined;
   readonly #watches: WatchTable;
-  readonly #tell: (watcherId: number, firing: Firing) => void;
+  readonly #notify: (watcherId: number, firing: Firing) => void;
   readonly #costMax: number;
   /** The budget left in this turn for watchers that need to catch up. */
   #costLeft: number;
@@ -63,11 +63,11 @@ export class WatchBacklog {
   /** `costMax` is the budget of one turn. */
   constructor(
     watches: WatchTable,
-    tell: (watcherId: number, firing: Firing) => void,
+    notify: (watcherId: number, firing: Firing) => void,
     costMax = 2 * Tuning.TURN_EVENTS * EVENT_COST,
   ) {
     this.#watches = watches;
-    this.#tell = tell;
+    this.#notify = notify;
     this.#costMax = costMax;
     this.#costLeft = costMax;
   }
@@ -207,7 +207,7 @@ export class WatchBacklog {
     if (watchCount < end - cursor.next) {
       this.onLookups(watchCount);
       const met = this.#collect(cursor);
-      if (met !== null) return watchCount + this.#tellMet(cursor, met, costMax);
+      if (met !== null) return watchCount + this.#notifyMatched(cursor, met, costMax);
     }
     let cost = 0;
     let number = cursor.next;
@@ -218,7 +218,7 @@ export class WatchBacklog {
     return cost;
   }
 
-  #tellMet(cursor: Cursor, met: readonly number[], costMax: number): number {
+  #notifyMatched(cursor: Cursor, met: readonly number[], costMax: number): number {
     let cost = 0;
     let last = -1;
     for (const number of met) {
@@ -242,7 +242,7 @@ export class WatchBacklog {
       this.onLookups(1);
       return 1;
     }
-    this.#tell(watcherId, firing);
+    this.#notify(watcherId, firing);
     return before < EVENT_COST ? EVENT_COST + Tuning.WRITE_LOOKUPS : EVENT_COST;
   }
 

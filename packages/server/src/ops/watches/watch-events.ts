@@ -188,7 +188,7 @@ export class WatchEvents {
     this.#acl = acl;
     this.#aclPath = aclPath;
     if (this.changeLog !== null) this.#record(this.changeLog);
-    if (!this.#tellNow()) this.#tellLater();
+    if (!this.#notifyNow()) this.#notifyLater();
     this.#acl = null;
   }
 
@@ -201,13 +201,13 @@ export class WatchEvents {
   /**
    * Returns false if this exceeds the turn's budget, or if earlier events must be delivered first.
    */
-  #tellNow(): boolean {
+  #notifyNow(): boolean {
     if (!this.#backlog.isEmpty) return false;
     const watchesMax = Math.min(this.#eventsLeft, TURN_EVENTS / 2);
     return this.#database.watches.trigger(this.#type, this.#path, this.#visit, watchesMax);
   }
 
-  #tellLater(): void {
+  #notifyLater(): void {
     const site = this.#database.watches.site(this.#type, this.#path);
     if (site === null) return;
     // The current ACL applies, even if the events are delivered later.

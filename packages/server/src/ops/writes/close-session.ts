@@ -13,7 +13,7 @@
 
 import { ErrorCode, OpCode, readCloseSessionTxn } from '@zabra/protocol';
 import type { ApplyContext } from '../context/apply-context.ts';
-import { uproot } from './delete.ts';
+import { removeZnode } from './delete.ts';
 import type { WriteOperation } from '../context/operation.ts';
 import type { PendingNode } from '../base/pending-node.ts';
 import type { PrepareContext } from '../context/prepare-context.ts';
@@ -113,7 +113,7 @@ function apply(a: ApplyContext): number {
   if (a.reader.failed) return ErrorCode.MARSHALLINGERROR;
   database.sessions.remove(sessionHi, sessionLo);
   const remove = (path: string): void => {
-    uproot(a, path);
+    removeZnode(a, path);
     database.onEphemeralGone?.(sessionHi, sessionLo, path);
   };
   for (const path of paths ?? []) remove(path);

@@ -66,11 +66,11 @@ function prepareDeleteContainer(p: PrepareContext): number {
 function apply(a: ApplyContext): number {
   const path = a.reader.string() ?? '';
   a.path = path;
-  return a.reader.failed ? ErrorCode.MARSHALLINGERROR : uproot(a, path);
+  return a.reader.failed ? ErrorCode.MARSHALLINGERROR : removeZnode(a, path);
 }
 
 /** Removes one znode from the tree, with all side effects of the deletion. */
-export function uproot(a: ApplyContext, path: string): number {
+export function removeZnode(a: ApplyContext, path: string): number {
   const { database } = a;
   const { nodes } = database.tree;
   const ref = nodes.find(path);

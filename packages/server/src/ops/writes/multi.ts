@@ -20,7 +20,7 @@
 
 import { ErrorCode, type JuteReader, OpCode } from '@zabra/protocol';
 import type { ApplyContext } from '../context/apply-context.ts';
-import { wantsEphemeral } from './ephemeral-wish.ts';
+import { wantsEphemeral } from './ephemeral-request.ts';
 import { checkMulti, MultiForm } from './multi-form.ts';
 import { hasStat, MultiReply, NO_STAT } from '../context/multi-reply.ts';
 import type { WriteLookup, WriteOperation } from '../context/operation.ts';
@@ -48,7 +48,7 @@ export function multiOperation(multi: Multi): WriteOperation {
 export class Multi {
   readonly #lookup: WriteLookup;
   readonly #findAny: (type: number) => WriteOperation | null;
-  readonly #findSpoken: (type: number) => WriteOperation | null;
+  readonly #findSupported: (type: number) => WriteOperation | null;
   /** The fields of the header that `#next` read last. */
   #type = 0;
   #done = false;
@@ -56,12 +56,12 @@ export class Multi {
   constructor(lookup: WriteLookup) {
     this.#lookup = lookup;
     this.#findAny = (type) => this.find(type);
-    this.#findSpoken = (type) => (lookup.isSpoken(type) ? this.find(type) : null);
+    this.#findSupported = (type) => (lookup.isSupported(type) ? this.find(type) : null);
   }
 
   /** Checks the encoding, allowing only the operations that this server's clients may send. */
   evaluate(r: JuteReader): MultiForm {
-    return checkMulti(r, this.#findSpoken);
+    return checkMulti(r, this.#findSupported);
   }
 
   /** Whether a multi, or a write that might be part of one, asks for an ephemeral. */

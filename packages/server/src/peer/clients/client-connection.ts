@@ -239,7 +239,7 @@ export class ClientConnection implements Output, Watcher, FrameSink, Holder {
   }
 
   /** Whether the connection closes after its closeSession reply, which is written or queued. */
-  get isSayingGoodbye(): boolean {
+  get isClosingSession(): boolean {
     const last = this.queue.peek(this.queue.length - 1);
     return this.closeAfterFlush || (last !== undefined && last.closes && last.reply !== null);
   }
@@ -423,7 +423,7 @@ export class PendingRequest implements OpRequest {
   /** The session was local when the write arrived. */
   isOfLocalSession = false;
   /** Its position among the writes and syncs that this server has submitted. */
-  place = 0;
+  position = 0;
 
   constructor(
     connection: ClientConnection,

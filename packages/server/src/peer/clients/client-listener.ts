@@ -51,7 +51,7 @@ export class ClientListener {
   }
 
   /** The TLS port does not move, because its keys are read at startup. */
-  tellOfSecure(wanted: ClientAddress): void {
+  warnOfSecurePort(wanted: ClientAddress): void {
     const { secureClientAddress: present } = this.#server.config;
     if (present !== null && isSamePlace(wanted, present)) return;
     const message = `The new TLS client port ${formatHostPort(wanted)} opens at the next restart`;

@@ -335,7 +335,7 @@ describe('a session that is no longer active on this server', () => {
       const { hi, lo } = client.connection.session ?? assert.fail('There is no session');
       const { order } = fixture.clients;
       assert.ok(order instanceof LeaderSequencer);
-      assert.equal(order.claim({ hearing: null }, hi, lo, 10_000, null), true);
+      assert.equal(order.claim({ lease: null }, hi, lo, 10_000, null), true);
       client.request(1, opcode, body);
       fixture.run();
       assert.deepEqual([client.closed, client.raw().length], ['cut', 0], opName(opcode));

@@ -8,7 +8,7 @@
 import type { ConnectRequest, FrameFault, Id } from '@zabra/protocol';
 import { foreignProtocol, JuteReader, OpCode, readConnectRequest } from '@zabra/protocol';
 import type { ServerContext } from '../context/server-context.ts';
-import { Strangers } from '../context/strangers.ts';
+import { WrongProtocolLog } from '../context/wrong-protocol-log.ts';
 import { Admission } from './admission.ts';
 import { Authentication } from './authentication.ts';
 import { BoundSessions } from './bound-sessions.ts';
@@ -16,7 +16,7 @@ import { ClientConnection, type ConnectionOwner, Wait } from './client-connectio
 import { ClientConnections } from './client-connections.ts';
 import { ClientListener } from './client-listener.ts';
 import { Handshake } from './handshake.ts';
-import { KeptClients } from './kept-clients.ts';
+import { PausedClients } from './paused-clients.ts';
 import { LocalSessions } from './local-sessions.ts';
 import { ProxiedClients } from './proxied-clients.ts';
 import { Scheduler } from './scheduler.ts';
@@ -40,7 +40,7 @@ export class Clients implements ConnectionOwner {
   /** The local sessions. */
   readonly locals: LocalSessions;
   readonly requests: Requests;
-  readonly kept: KeptClients;
+  readonly paused: PausedClients;
   readonly proxied: ProxiedClients;
   readonly #server: ServerContext;
   readonly #answer: AnswerWord;
@@ -49,7 +49,7 @@ export class Clients implements ConnectionOwner {
   readonly #handshake: Handshake;
   readonly #connections: ClientConnections;
   readonly #scheduler: Scheduler;
-  readonly #strangers: Strangers;
+  readonly #strangers: WrongProtocolLog;
   readonly #reader: JuteReader;
   readonly #goOn = (connection: ClientConnection): void => this.requests.goOn(connection);
   #lastId = 0;
@@ -61,7 +61,7 @@ export class Clients implements ConnectionOwner {
     this.#server = server;
     this.#answer = answerWord;
     this.#words = new WordWriter(server.ready);
-    this.#strangers = new Strangers(server);
+    this.#strangers = new WrongProtocolLog(server);
     this.#reader = new JuteReader(server.config.juteMaxBufferBytes);
     this.listener = new ClientListener(server);
     const connections = new ClientConnections(server);
@@ -82,12 +82,12 @@ export class Clients implements ConnectionOwner {
       scheduler,
     };
     const requests = new Requests(parts);
-    const kept = new KeptClients(parts, requests);
+    const paused = new PausedClients(parts, requests);
     this.sessions = sessions;
     this.leases = leases;
     this.locals = locals;
     this.requests = requests;
-    this.kept = kept;
+    this.paused = paused;
     this.#authentication = authentication;
     this.#connections = connections;
     this.#scheduler = scheduler;
@@ -265,7 +265,7 @@ export class Clients implements ConnectionOwner {
     this.requests.order = null;
     this.requests.forgetAll();
     this.#connections.closeAll(reason, isGraceful);
-    this.kept.dissolve();
+    this.paused.discard();
   }
 
   /** Runs timers and deferred reads. Called once per turn, before output is sent. */
@@ -274,8 +274,8 @@ export class Clients implements ConnectionOwner {
     this.#words.tick(this.#server.nowMs());
     this.locals.expire((hi, lo) => this.requests.onSessionClosed(hi, lo));
     this.#handshake.tick();
-    if (this.kept.isOverdue) this.closeAll(NO_LEADER);
-    if (!this.kept.isHeld) this.requests.resume();
+    if (this.paused.isOverdue) this.closeAll(NO_LEADER);
+    if (!this.paused.isHeld) this.requests.resume();
     this.#scheduler.endTurn(this.#goOn);
     this.proxied.departures.tick();
     if (this.state.deliverEvents(this.#server.nowMs())) this.ready.wantsTurn = true;

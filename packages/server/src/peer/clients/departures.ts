@@ -137,9 +137,9 @@ export class Departures {
 
   /** The next member records changes only after the zxid of its challenge. */
   #isQuiet({ queue }: ClientConnection, { challenge }: Export): boolean {
-    const { state, disk } = this.#server;
+    const { state, storage } = this.#server;
     const zxid = zxidOfChallenge(challenge);
-    const isInEpoch = counterOf(zxid) === 0 && disk.currentEpoch >= epochOf(zxid);
+    const isInEpoch = counterOf(zxid) === 0 && storage.currentEpoch >= epochOf(zxid);
     return queue.length === 0 && (state.lastProcessedZxid >= zxid || isInEpoch);
   }
 

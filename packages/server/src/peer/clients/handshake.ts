@@ -189,10 +189,10 @@ export class Handshake implements SessionOpener {
    * committed and can only have come from a read-only server.
    */
   #isAhead(zxid: number, isReadOnly: boolean): boolean {
-    const { state, disk } = this.#server;
+    const { state, storage } = this.#server;
     if (zxid <= state.lastProcessedZxid) return false;
-    if (!isReadOnly && epochOf(zxid) < disk.currentEpoch) return false;
-    return counterOf(zxid) !== 0 || epochOf(zxid) > disk.currentEpoch;
+    if (!isReadOnly && epochOf(zxid) < storage.currentEpoch) return false;
+    return counterOf(zxid) !== 0 || epochOf(zxid) > storage.currentEpoch;
   }
 
   /** Refuses a client that is ahead. It is not told "expired" while another server may serve it. */

@@ -60,7 +60,7 @@ export class InFlight implements Unanswered {
     const write = this.writes.peek();
     if (write === undefined || epochOf(proposal.zxid) !== this.#epoch) return null;
     if (!isAnswer(write, headerOf(proposal))) return null;
-    while ((this.syncs.peek()?.place ?? Number.POSITIVE_INFINITY) < write.place) {
+    while ((this.syncs.peek()?.position ?? Number.POSITIVE_INFINITY) < write.position) {
       this.#client.onSynced(this.syncs.shift() as PendingRequest);
     }
     this.writes.shift();

@@ -82,16 +82,16 @@ describe('a local session of a follower', () => {
   });
 
   it('becomes global, with the same id, before its first ephemeral create', () => {
-    const wishes: ((client: FixtureClient) => void)[] = [
+    const attempts: ((client: FixtureClient) => void)[] = [
       (client) => client.create(1, '/e', null, CreateMode.EPHEMERAL),
       (client) => client.create(1, '/e-', null, CreateMode.EPHEMERAL_SEQUENTIAL),
       (client) => client.create(1, 'no path', null, CreateMode.EPHEMERAL),
       (client) => multi(client, 1, CreateMode.EPHEMERAL),
     ];
-    for (const wish of wishes) {
+    for (const attempt of attempts) {
       const fixture = new FollowerFixture(UPGRADING);
       const { client, session } = join(fixture);
-      wish(client);
+      attempt(client);
       const [first, second, ...rest] = fixture.heard();
       assert.deepEqual([first, rest], ['REQUEST createSession', []]);
       assert.notEqual(second, undefined);

@@ -40,7 +40,7 @@ export class ReadOnlyService {
   tick(): void {
     if (this.#openAtMs < 0 || this.#server.nowMs() < this.#openAtMs) return;
     // Only a new handshake can tell a client that it is read-only.
-    if (this.#clients.kept.isKeeping) this.#clients.closeAll('read-only mode begins');
+    if (this.#clients.paused.isBetweenRoles) this.#clients.closeAll('read-only mode begins');
     this.#openAtMs = -1;
     this.#isServing = true;
     this.#clients.requests.order = new ReadOnlySequencer(this.#clients);
@@ -95,7 +95,7 @@ class ReadOnlySequencer implements WriteSequencer {
   }
 
   keep(): void {
-    // Kept clients are resumed only under a leader, never in read-only mode.
+    // Paused clients are resumed only under a leader, never in read-only mode.
   }
 
   mayOffer(): boolean {

@@ -201,13 +201,13 @@ test('trap 19: an unknown operation closes the connection, an unsupported TTL do
 test('trap 20: a refused write has its own zxid, which later reads report', () => {
   const fixture = new ServerFixture();
   const [client, reader] = [fixture.client(), fixture.client()];
-  const { state, disk } = fixture.server;
+  const { state, storage } = fixture.server;
   ask(fixture, client, OpCode.create, createBody('/a'));
   for (const [opcode, body, err] of REFUSALS) {
     const before = state.lastProcessedZxid;
     const reply = ask(fixture, client, opcode, body);
     const zxid = before + (state.operations.isWrite(opcode) ? 1 : 0);
-    assert.deepEqual([reply.err, reply.zxid, disk.lastLoggedZxid], [err, zxid, zxid]);
+    assert.deepEqual([reply.err, reply.zxid, storage.lastLoggedZxid], [err, zxid, zxid]);
     assert.equal(
       ask(fixture, reader, OpCode.exists, pathWatchBody('/')).zxid,
       zxid,

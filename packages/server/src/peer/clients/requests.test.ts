@@ -202,7 +202,7 @@ describe('invalid requests', () => {
     it(`type ${opcode} is answered with UNIMPLEMENTED and zxid -1, then closed`, () => {
       const fixture = new ServerFixture();
       const client = fixture.client();
-      const before = fixture.server.disk.lastLoggedZxid;
+      const before = fixture.server.storage.lastLoggedZxid;
       fixture.disk.isLogStuck = true;
       client.create(1, '/a');
       client.request(2, opcode, (w) => w.int(0));
@@ -217,21 +217,25 @@ describe('invalid requests', () => {
         ],
       );
       assert.equal(client.closed, 'gently');
-      assert.equal(fixture.server.disk.lastLoggedZxid, before + 1, 'only the create took a zxid');
+      assert.equal(
+        fixture.server.storage.lastLoggedZxid,
+        before + 1,
+        'only the create took a zxid',
+      );
     });
   }
 
   /** Checks that a client's request for a server-internal operation is refused. */
   function refusalOf(fixture: ServerFixture, opcode: number, body: Body): void {
     const client = fixture.client();
-    const before = fixture.server.disk.lastLoggedZxid;
+    const before = fixture.server.storage.lastLoggedZxid;
     client.request(1, opcode, body);
     client.getData(2, '/');
     fixture.run();
     const replies = client.replies().map((reply) => [reply.xid, reply.err, reply.body.length]);
     assert.deepEqual(replies, [[1, 'UNIMPLEMENTED', 0]]);
     assert.equal(client.closed, 'gently');
-    assert.equal(fixture.server.disk.lastLoggedZxid, before, 'it takes no zxid');
+    assert.equal(fixture.server.storage.lastLoggedZxid, before, 'it takes no zxid');
   }
 
   it('trap 29: clients cannot delete a znode with deleteContainer, which checks no ACL', () => {
@@ -265,7 +269,7 @@ describe('invalid requests', () => {
   it('an undecodable write consumes no zxid and keeps its connection open', () => {
     const fixture = new ServerFixture();
     const client = fixture.client();
-    const before = fixture.server.disk.lastLoggedZxid;
+    const before = fixture.server.storage.lastLoggedZxid;
     client.request(1, OpCode.create, (w) => w.int(100));
     sync(client, 2, null);
     ping(client);
@@ -278,7 +282,7 @@ describe('invalid requests', () => {
         [-2, 'OK'],
       ],
     );
-    assert.equal(fixture.server.disk.lastLoggedZxid, before);
+    assert.equal(fixture.server.storage.lastLoggedZxid, before);
     assert.equal(client.closed, '');
   });
 

@@ -71,9 +71,9 @@ export class Requests implements OrderClient {
   readonly #audit: AuditLog;
   readonly #canned: CannedReplies;
   #isRecovering = false;
-  /** When kept clients were last resumed. */
+  /** When paused clients were last resumed. */
   #resumedMs = -1;
-  #lastPlace = 0;
+  #lastPosition = 0;
 
   constructor(parts: RequestParts) {
     const { server } = parts;
@@ -180,7 +180,7 @@ export class Requests implements OrderClient {
     for (const { hi, lo, timeoutMs } of upgrades) {
       this.#locals.upgrade(hi, lo, timeoutMs, order);
     }
-    for (const pending of [...writes, ...syncs].sort((a, b) => a.place - b.place)) {
+    for (const pending of [...writes, ...syncs].sort((a, b) => a.position - b.position)) {
       // For a disconnected client, only closeSession is resubmitted.
       const isWanted = pending.connection.awaitsReply || pending.opcode === OpCode.closeSession;
       this.#audit.onWithdrawn(pending);
@@ -339,7 +339,7 @@ export class Requests implements OrderClient {
   #order(pending: PendingRequest, request: OpRequest): void {
     const { order } = this;
     if (order === null) return;
-    pending.place = ++this.#lastPlace;
+    pending.position = ++this.#lastPosition;
     if (pending.opcode === OpCode.sync) {
       order.sync(pending, request);
     } else if (pending.closes && this.#locals.close(pending.sessionHi, pending.sessionLo)) {

@@ -222,7 +222,9 @@ export class Scheduler {
     for (const connection of parked) this.#visit(connection, answer);
     const isShort = this.#ledger.isOutputShort || (this.#isRoomPromised && !isDue);
     this.#isRoomPromised = isShort && this.#parked.some(({ wait }) => wait >= Wait.SHARE);
-    // Those that were served go last now, because the clock is about to cancel a small debt.
+    // Move the connections that were just served to the end now. Once the clock has passed their
+    // work marks, they would tie with those that still wait, and keep their positions ahead of
+    // them.
     if (this.#isRoomPromised) this.#parked.sort((a, b) => markOf(a) - markOf(b));
     if (isDue && this.#budget < SHARE_WORK) this.#servedAtMs = nowMs;
     for (const { wait, bytes } of this.#parked) {

@@ -16,7 +16,7 @@
  * suspended. All output is then withheld until a lease that began after the jump (ADR 56).
  */
 
-import { CLOCK_RATIO } from '../../zab/hearing.ts';
+import { CLOCK_RATIO } from '../../zab/learner-lease.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection, ClientSession } from './client-connection.ts';
 import type { ClientConnections } from './client-connections.ts';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ErrorCode } from '@zabra/protocol';
-import { Hearing } from '../../zab/hearing.ts';
+import { LearnerLease } from '../../zab/learner-lease.ts';
 import { SessionTracker } from './session-tracker.ts';
 
 const TICK_MS = 2000;
@@ -48,7 +48,7 @@ describe('SessionTracker', () => {
     assert.deepEqual(expired(tracker, 20_000), []);
     assert.equal(tracker.touch(HI, 1, 4000, 20_000), false);
     assert.equal(tracker.isAlive(HI, 1), false);
-    assert.equal(tracker.check(HI, 1, { hearing: null }), ErrorCode.SESSIONEXPIRED);
+    assert.equal(tracker.check(HI, 1, { lease: null }), ErrorCode.SESSIONEXPIRED);
     tracker.remove(HI, 1);
     assert.equal(tracker.count, 0);
   });
@@ -91,11 +91,11 @@ describe('SessionTracker, time during which the server could not receive', () =>
   const TIMEOUT_MS = 4000;
 
   /** Returns the time at which an idle session expires. Calls `lost` every 50 ms. */
-  function deathMs(lost: (nowMs: number, pace: { lostMs: number }) => void, hearing?: Hearing) {
+  function deathMs(lost: (nowMs: number, pace: { lostMs: number }) => void, lease?: LearnerLease) {
     const pace = { lostMs: 0 };
     const tracker = new SessionTracker(TICK_MS, pace, 0);
     tracker.track(HI, 1, TIMEOUT_MS, 0);
-    tracker.setOwner(HI, 1, { hearing: hearing ?? null });
+    tracker.setOwner(HI, 1, { lease: lease ?? null });
     for (let now = 50; now < 60_000; now += 50) {
       lost(now, pace);
       if (expired(tracker, now).length > 0) return now;
@@ -119,10 +119,10 @@ describe('SessionTracker, time during which the server could not receive', () =>
    * The expiry of a session on a learner that reports until `untilMs`, `lateMs` after each PING.
    */
   function deathOnLearnerMs(untilMs: number, lateMs: number): number {
-    const hearing = new Hearing();
+    const lease = new LearnerLease();
     const report = (now: number) =>
-      hearing.onReport({ sentMs: 0, behindMs: 0, isFinal: false }, now - lateMs, now);
-    return deathMs((now) => (now <= untilMs ? report(now) : undefined), hearing);
+      lease.onReport({ sentMs: 0, behindMs: 0, isFinal: false }, now - lateMs, now);
+    return deathMs((now) => (now <= untilMs ? report(now) : undefined), lease);
   }
 
   it("waits until the session's learner has reported the time up to the deadline", () => {
@@ -141,8 +141,8 @@ describe('SessionTracker, time during which the server could not receive', () =>
 describe('the owner of a session', () => {
   it('serves only the owner, which is the last server to claim the session', () => {
     const tracker = new SessionTracker(TICK_MS, EVEN, 0);
-    const first = { hearing: null };
-    const second = { hearing: null };
+    const first = { lease: null };
+    const second = { lease: null };
     tracker.track(HI, 1, 4000, 0);
     assert.equal(tracker.check(HI, 1, first), ErrorCode.OK);
     assert.equal(tracker.check(HI, 1, second), ErrorCode.SESSIONMOVED);

@@ -11,18 +11,18 @@
  * activity. If the server itself was stalled and could not receive that activity, it extends the
  * deadline by the length of the stall, up to three times the timeout. A session on a learner
  * also waits until the learner has reported the time up to the deadline, or its lease has run out
- * (`Hearing`). The caller may also spread the expiry of many sessions over time.
+ * (`LearnerLease`). The caller may also spread the expiry of many sessions over time.
  */
 
 import { bytesEqual, ErrorCode } from '@zabra/protocol';
 import { LongMap } from '../../tree/long-map.ts';
-import type { Hearing } from '../../zab/hearing.ts';
+import type { LearnerLease } from '../../zab/learner-lease.ts';
 import type { MemberPace } from '../../zab/member-pace.ts';
 
 /** The source of a session's requests: a learner's link or this server. Compared by identity. */
 export interface SessionOwner {
   /** Null for this server. */
-  readonly hearing: Hearing | null;
+  readonly lease: LearnerLease | null;
 }
 
 /** A machine that is always busy must not keep the sessions of dead clients for ever. */
@@ -212,7 +212,7 @@ export class SessionTracker {
     const { deadlineMs, owner, lostMs } = session;
     const timeoutMs = Math.min(session.grantedMs, session.timeoutMs);
     const dueMs = deadlineMs + Math.min(this.#pace.lostMs - lostMs, LOST_TIMEOUTS_MAX * timeoutMs);
-    const mustWait = owner?.hearing?.mayServe(deadlineMs, timeoutMs, nowMs) ?? false;
+    const mustWait = owner?.lease?.mayServe(deadlineMs, timeoutMs, nowMs) ?? false;
     return mustWait ? Math.max(dueMs, nowMs) : dueMs;
   }
 

@@ -13,7 +13,7 @@ import type { Hashes, StateOptions } from '../../ops/base/state-options.ts';
 import { CommittedLog } from '../../zab/committed-log.ts';
 import { newHistoryId } from '../../zab/history-id.ts';
 import type { Proposal } from '../../zab/proposal.ts';
-import type { TreeWitness } from '../../zab/testimony.ts';
+import type { DigestEvidence } from '../../zab/digest-report.ts';
 import { memberPace, stateOptions, storageOptions } from '../api/options.ts';
 import type { PeerConfig } from '../api/peer-config.ts';
 import { type LogLevel, Ready } from '../api/ready.ts';
@@ -27,7 +27,7 @@ import { MESSAGE_LENGTH_MAX } from './text-limits.ts';
 export interface PeerSeed {
   /** Frozen: checked once by `config/`. */
   readonly config: PeerConfig;
-  readonly disk: DiskReader;
+  readonly reader: DiskReader;
   readonly hashes: Hashes;
   /** Any safe integer; the same seed and the same inputs give the same outputs. */
   readonly seed: number;
@@ -40,7 +40,7 @@ export class ServerContext {
   readonly stats = new ServerStats((path) => this.state.database.tree.nodes.find(path) !== 0);
   readonly overload: Overload;
   readonly state: ReplicatedState;
-  readonly disk: Storage;
+  readonly storage: Storage;
   readonly reader: DiskReader;
   readonly loader: StateLoader;
   readonly logTimer: LogWriteTimer;
@@ -58,32 +58,37 @@ export class ServerContext {
     const options = { ...stateOptions(config, seed.seed), newSlab: seed.newSlab };
     this.state = new ReplicatedState(options, seed.hashes);
     this.state.database.events.onFired = (type) => this.stats.onWatchFired(type);
-    this.reader = seed.disk;
+    this.reader = seed.reader;
     this.hashes = seed.hashes;
     this.prng = new Prng(seed.seed);
     this.committedLog = new CommittedLog(config.commitLogCount);
     this.pace = memberPace(config);
     this.#thread = config.ensemble === null ? 'main' : `QuorumPeer[myid=${config.sid}]`;
     this.clock = { nowMs, wallMs };
-    this.disk = new Storage(
+    this.storage = new Storage(
       storageOptions(config, listener),
-      seed.disk,
+      seed.reader,
       (request) => this.#submit(request),
       (level, source, message) => this.log(level, source, message),
       this.prng.fork(),
     );
-    this.logTimer = new LogWriteTimer(this.stats, this.clock, this.disk);
+    this.logTimer = new LogWriteTimer(this.stats, this.clock, this.storage);
     this.loader = new StateLoader(this);
     const log = (level: LogLevel, message: string) => this.log(level, 'Headroom', message);
-    const { state, stats, reader, disk } = this;
-    this.overload = new Overload({ state, config, storage: disk, reader, stats, log });
+    const { state, stats, reader, storage } = this;
+    this.overload = new Overload({ state, config, storage, reader, stats, log });
     // The start of an epoch is not a transaction, so log replay never visits that zxid.
     const isTxn = (): boolean =>
       counterOf(this.state.lastProcessedZxid) > 0 && this.state.lastProcessedZxid > 0;
-    this.disk.checkpointBy(() => (config.digestEnabled && isTxn() ? this.state.digest() : null));
+    this.storage.checkpointBy(() => (config.digestEnabled && isTxn() ? this.state.digest() : null));
   }
 
-  get witness(): TreeWitness {
+  /** The name of `storage` in the tables of metrics. */
+  get disk(): Storage {
+    return this.storage;
+  }
+
+  get digestEvidence(): DigestEvidence {
     const { hi, lo } = this.state.digest();
     const { standing, copied, agreed } = this.state.agreement;
     return { hi: hi | 0, lo: lo | 0, standing, copied, agreed };
@@ -126,7 +131,7 @@ export class ServerContext {
 
   /** The ID of the history on disk, or a new ID if a history starts now. */
   historyId(): number {
-    return this.disk.origin.id || newHistoryId(this.clock.wallMs, this.config.sid);
+    return this.storage.origin.id || newHistoryId(this.clock.wallMs, this.config.sid);
   }
 
   log(level: LogLevel, source: string, message: string): void {

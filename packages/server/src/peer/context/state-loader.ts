@@ -16,7 +16,7 @@ import { StateRecovery } from './state-recovery.ts';
 interface Server {
   readonly state: ReplicatedState;
   readonly committedLog: CommittedLog;
-  readonly disk: Storage;
+  readonly storage: Storage;
   readonly stats: ServerStats;
   readonly clock: { readonly nowMs: number };
   readonly ready: Pick<Ready, 'wantsTurn'>;
@@ -41,11 +41,11 @@ export class StateLoader {
     const isInProgress = this.#afterLoad !== null;
     this.#afterLoad = then;
     if (isInProgress) return;
-    const { state, committedLog, disk, clock, ready } = this.#server;
+    const { state, committedLog, storage, clock, ready } = this.#server;
     this.#recovery = new StateRecovery(state, committedLog);
     this.#loadAtMs = clock.nowMs;
     this.#snapshotLoadedAtMs = -1;
-    disk.recover(this.#recovery);
+    storage.recover(this.#recovery);
     ready.wantsTurn = true;
   }
 
@@ -56,15 +56,15 @@ export class StateLoader {
   /** Loads one slice, if a load is in progress. */
   step(bytesMax: number): void {
     if (this.#afterLoad === null) return;
-    const { state, disk, clock, ready } = this.#server;
-    const step = disk.step(bytesMax);
+    const { state, storage, clock, ready } = this.#server;
+    const step = storage.step(bytesMax);
     if (step === 'more') ready.wantsTurn = true;
     const isSnapshotNew = this.#snapshotLoadedAtMs < 0 && this.#recovery?.hasSnapshot === true;
     if (isSnapshotNew) this.#snapshotLoadedAtMs = clock.nowMs;
     if (step !== 'done') return;
     this.#countLoad();
     // A server that has no history and may not create one has no zxid, not even 0.
-    if (disk.lastLoggedZxid === ZXID_NONE) state.lastProcessedZxid = ZXID_NONE;
+    if (storage.lastLoggedZxid === ZXID_NONE) state.lastProcessedZxid = ZXID_NONE;
     state.assumeExact();
     this.#reportMismatches();
     this.#reportDamage();
@@ -93,7 +93,7 @@ export class StateLoader {
   }
 
   #reportDamage(): void {
-    const { damage } = this.#server.disk;
+    const { damage } = this.#server.storage;
     if (damage === null) return;
     const next = 'This server will not serve clients or lead until a leader sends it intact data';
     const text = `This server's data is damaged. ${damage.reason}. ${next}. ${IF_FILE_COPY}`;
@@ -103,7 +103,7 @@ export class StateLoader {
   /** Logs digest mismatches found during the load: the tree differs from the proposer's. */
   #reportMismatches(): void {
     const { digestMismatchCount: count, digestMismatchZxid } = this.#server.state;
-    if (count === 0 || this.#server.disk.damage !== null) return;
+    if (count === 0 || this.#server.storage.damage !== null) return;
     const first = `${count} in total, starting at 0x${zxidToHex(digestMismatchZxid)}`;
     this.#server.log('error', 'DataTree', `Digests are not matching after transactions: ${first}`);
   }

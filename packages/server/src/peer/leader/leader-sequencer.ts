@@ -60,12 +60,12 @@ const TXN_MORE_BYTES = 128;
 const NO_BODY = new Uint8Array(0);
 const NO_IDENTITIES: readonly Id[] = [];
 /** Owns no session, so its requests are refused with SESSIONMOVED. */
-const NOBODY: SessionOwner = { hearing: null };
+const NOBODY: SessionOwner = { lease: null };
 
 export class LeaderSequencer implements WriteSequencer, CommitSink {
   readonly keepsBodies: boolean;
   readonly isReadOnly = false;
-  readonly hearing = null;
+  readonly lease = null;
   readonly #server: ServerContext;
   readonly #client: OrderClient;
   readonly #proposer: Proposer;
@@ -228,7 +228,12 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
    * A learner has kept this session's client, and becomes its owner unless the client has
    * reconnected after `zxid`. For ZXID_NONE, the first claim wins.
    */
-  isKeptBy(owner: SessionOwner, hi: number, lo: number, { zxid, ticket }: SessionClaim): boolean {
+  grantsClaim(
+    owner: SessionOwner,
+    hi: number,
+    lo: number,
+    { zxid, ticket }: SessionClaim,
+  ): boolean {
     const tracker = this.#tracker;
     if (zxid < 0) return tracker.check(hi, lo, owner) !== ErrorCode.SESSIONMOVED;
     if (tracker.hasMovedAfter(hi, lo, zxid)) return false;
@@ -253,7 +258,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     offer: SessionClaim,
     answer: (isRegistered: boolean) => void,
   ): void {
-    answer(this.isKeptBy(this, hi, lo, offer));
+    answer(this.grantsClaim(this, hi, lo, offer));
   }
 
   catchUp(then: () => void): void {
@@ -357,7 +362,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     const isLocal =
       code === ErrorCode.SESSIONEXPIRED && this.#isOfLocalSession(request, pending, owner);
     const zxid = this.#proposer.lastProposed + 1;
-    const { txnLog } = this.#server.disk;
+    const { txnLog } = this.#server.storage;
     const entry = txnLog.begin(request.end - request.start + TXN_MORE_BYTES);
     const start = entry.position;
     const refusal = writes.refuses(request, state.pending) ? ErrorCode.SYSTEMERROR : ErrorCode.OK;

@@ -21,13 +21,13 @@ import type { Proposal } from '../../zab/proposal.ts';
 import type { QuorumVerifier } from '../../zab/quorum-verifier.ts';
 import { RestoreOffers, type RestoreTally } from '../../zab/restore-offers.ts';
 import type { HistoryStream, SnapshotStream } from '../../zab/zab-storage.ts';
-import type { Upstream } from '../clients/kept-clients.ts';
+import type { Upstream } from '../clients/paused-clients.ts';
 import type { Campaign } from '../member/campaign.ts';
 import type { MemberContext } from '../member/member-context.ts';
 import { type ReconfigContext, validateReconfig } from '../member/reconfig-validator.ts';
 import { RoleHost } from '../member/role-host.ts';
 import { LeaderPressure } from '../overload/leader-pressure.ts';
-import { Deserters } from './deserters.ts';
+import { DepartedVoters } from './departed-voters.ts';
 import { LeaderSequencer } from './leader-sequencer.ts';
 
 export class Leading extends RoleHost implements LeaderHost {
@@ -41,7 +41,7 @@ export class Leading extends RoleHost implements LeaderHost {
   /** The end of the history when this term began. */
   readonly #startZxid: number;
   readonly #beganMs = this.nowMs();
-  readonly #deserters = new Deserters();
+  readonly #departedVoters = new DepartedVoters();
   readonly #restoreOffers = new RestoreOffers();
   readonly #pressure = new LeaderPressure(this.server.overload, this);
 
@@ -69,7 +69,7 @@ export class Leading extends RoleHost implements LeaderHost {
       epoch: this.storage.acceptedEpoch,
       isWatching: leader.established,
       silentMs: this.nowMs() - Math.max(leader.confirmedMs, this.#beganMs),
-      patienceMs: pace.detectionMs || Number.POSITIVE_INFINITY,
+      suspectAfterMs: pace.detectionMs || Number.POSITIVE_INFINITY,
     };
   }
 
@@ -83,9 +83,9 @@ export class Leading extends RoleHost implements LeaderHost {
   }
 
   get historyVerifier(): QuorumVerifier | null {
-    const { state, disk } = this.server;
-    const voters = disk.origin.voters ?? [];
-    const isWritten = state.database.tree.writtenSince(disk.lastLoggedZxid) > 0;
+    const { state, storage } = this.server;
+    const voters = storage.origin.voters ?? [];
+    const isWritten = state.database.tree.writtenSince(storage.lastLoggedZxid) > 0;
     return isWritten && voters.length > 1 ? this.parts.membership.verifierOf(voters) : null;
   }
 
@@ -129,13 +129,13 @@ export class Leading extends RoleHost implements LeaderHost {
   }
 
   openHistory(afterZxid: number, untilZxid: number, isPreferred: boolean): HistoryStream | null {
-    const { disk, overload } = this.server;
+    const { storage, overload } = this.server;
     // If our disk is filling up, the learner probably has no space for a snapshot.
-    return disk.openHistory(afterZxid, untilZxid, isPreferred || overload.isDiskLow);
+    return storage.openHistory(afterZxid, untilZxid, isPreferred || overload.isDiskLow);
   }
 
   openLog(afterZxid: number, readBytesMax: number): HistoryStream | null {
-    return this.server.disk.followLog(afterZxid, readBytesMax);
+    return this.server.storage.followLog(afterZxid, readBytesMax);
   }
 
   onEstablished(epoch: number): void {
@@ -159,23 +159,23 @@ export class Leading extends RoleHost implements LeaderHost {
       return verdict;
     };
     if (config.leaderServes) this.#serveClients(this.order);
-    else this.closeKept('leaderServes is off');
+    else this.closePaused('leaderServes is off');
     this.log('info', 'Leader', `Leading epoch ${epoch} from zxid ${this.#startZxid.toString(16)}`);
     this.order.closeDeadOwners();
   }
 
   #serveClients(order: LeaderSequencer): void {
-    const { kept } = this.parts.clients;
-    this.screenKept();
-    kept.claim(order);
-    kept.serve(order);
+    const { paused } = this.parts.clients;
+    this.screenPaused();
+    paused.claim(order);
+    paused.serve(order);
   }
 
   onDraining(isDraining: boolean): void {
-    const { kept } = this.parts.clients;
+    const { paused } = this.parts.clients;
     this.order?.pause(isDraining);
-    if (isDraining) kept.begin();
-    else kept.goOn();
+    if (isDraining) paused.begin();
+    else paused.resume();
   }
 
   onRetiring(): void {
@@ -213,14 +213,14 @@ export class Leading extends RoleHost implements LeaderHost {
     });
   }
 
-  onKeptSession(
+  onSessionClaim(
     learner: LearnerOwner,
     sessionHi: number,
     sessionLo: number,
     claim: SessionClaim,
     answer: (isItsOwn: boolean) => void,
   ): void {
-    answer(this.order?.isKeptBy(learner, sessionHi, sessionLo, claim) ?? false);
+    answer(this.order?.grantsClaim(learner, sessionHi, sessionLo, claim) ?? false);
   }
 
   onTouch(sessionHi: number, sessionLo: number, timeoutMs: number): void {
@@ -265,18 +265,18 @@ export class Leading extends RoleHost implements LeaderHost {
   }
 
   onLooking(sid: number): void {
-    this.#deserters.onLooking(sid);
+    this.#departedVoters.onLooking(sid);
   }
 
-  #watchDeserters(): void {
+  #watchDepartedVoters(): void {
     const connected = [this.sid, ...[...this.leader.handlers.values()].map(({ sid }) => sid)];
-    if (!this.#deserters.haveEndedQuorum(connected, this.verifiers)) return;
+    if (!this.#departedVoters.haveEndedQuorum(connected, this.verifiers)) return;
     this.leader.leave('its followers have started another election');
   }
 
   tick(): void {
     this.leader.tick();
-    if (!this.leader.established) this.#watchDeserters();
+    if (!this.leader.established) this.#watchDepartedVoters();
     if (this.order !== null) this.#pressure.tick();
     if (this.#pressure.awaitsTransaction) this.order?.logNothing();
     this.order?.tick();

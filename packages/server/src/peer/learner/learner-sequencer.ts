@@ -41,7 +41,7 @@ interface ObserverRevalidation extends SessionId {
 export class LearnerSequencer implements WriteSequencer, CommitSink {
   readonly keepsBodies: boolean;
   /** Whether the leader is told which sessions were kept during a change of leader. */
-  readonly #claimsKept: boolean;
+  readonly #sendsClaims: boolean;
   readonly movesSessions: boolean;
   readonly isReadOnly = false;
   readonly isAlone = false;
@@ -56,10 +56,10 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
   readonly #syncs = new RingQueue<PendingRequest | (() => void)>();
   readonly #revalidations: (Revalidation | ObserverRevalidation)[] = [];
   /**
-   * Kept sessions that were reported to the leader and await its answer. A revalidation of the same
-   * session is sent later, so it is also answered later.
+   * Sessions of paused clients that were claimed from the leader and await its answer. A
+   * revalidation of the same session is sent later, so it is also answered later.
    */
-  readonly #kept = new Map<string, (isItsOwn: boolean) => void>();
+  readonly #claims = new Map<string, (isItsOwn: boolean) => void>();
   /** Sessions that were local, and are not known to be global yet. */
   readonly #upgrades: Upgrade[] = [];
   /** Sessions active since the last PING, as ID and timeout, in the format of the reply. */
@@ -70,7 +70,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
   /** `leaderVersion` is 0 for an Apache leader, which never transfers leadership. */
   constructor(server: Server, client: OrderClient, learner: Learner, leaderVersion: number) {
     this.keepsBodies = leaderVersion > 0;
-    this.#claimsKept = leaderVersion >= Since.KEPT_SESSIONS;
+    this.#sendsClaims = leaderVersion >= Since.KEPT_SESSIONS;
     this.movesSessions = leaderVersion >= Since.TICKETS;
     this.#hasLease = leaderVersion >= Since.LEASES;
     this.#server = server;
@@ -113,7 +113,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
    */
   keep(session: ClientSession, zxid: number): void {
     this.touch(session);
-    if (!this.#claimsKept) return;
+    if (!this.#sendsClaims) return;
     session.isDoubtful = true;
     this.offer(session.hi, session.lo, { zxid, ticket: null }, (isOurs) => {
       session.isDoubtful = false;
@@ -125,15 +125,17 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
     return !this.isContested(hi, lo);
   }
 
-  /** Also reports a kept session; `answer` gets false if another server owns it now. */
+  /**
+   * Also claims the session of a paused client; `answer` gets false if another server owns it now.
+   */
   offer(hi: number, lo: number, claim: SessionClaim, answer: (isItsOwn: boolean) => void): void {
-    this.#kept.set(keyOf(hi, lo), answer);
-    this.#learner.handOver?.sayKept(hi, lo, claim);
+    this.#claims.set(keyOf(hi, lo), answer);
+    this.#learner.handOver?.sendClaim(hi, lo, claim);
   }
 
   /** Whether the leader has yet to answer a claim or a revalidation of the session. */
   isContested(hi: number, lo: number): boolean {
-    if (this.#kept.has(keyOf(hi, lo))) return true;
+    if (this.#claims.has(keyOf(hi, lo))) return true;
     return this.#revalidations.some((asked) => asked.hi === hi && asked.lo === lo);
   }
 
@@ -201,10 +203,10 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
 
   onRevalidated(hi: number, lo: number, valid: boolean): void {
     const key = keyOf(hi, lo);
-    const kept = this.#kept.get(key);
-    if (kept !== undefined) {
-      this.#kept.delete(key);
-      kept(valid);
+    const onAnswer = this.#claims.get(key);
+    if (onAnswer !== undefined) {
+      this.#claims.delete(key);
+      onAnswer(valid);
       return;
     }
     // Match by ID, so that one missing answer does not block all later ones.

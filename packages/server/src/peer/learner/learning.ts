@@ -25,7 +25,7 @@ import type { PacketLink } from '../../zab/links.ts';
 import type { Packet } from '../../zab/packet.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import type { Vote } from '../../zab/vote.ts';
-import { TRANSFER_MS_MAX, type Upstream } from '../clients/kept-clients.ts';
+import { TRANSFER_MS_MAX, type Upstream } from '../clients/paused-clients.ts';
 import type { Campaign } from '../member/campaign.ts';
 import type { LearnerMaster } from '../member/learner-masters.ts';
 import type { MemberContext } from '../member/member-context.ts';
@@ -88,7 +88,7 @@ export class Learning extends RoleHost implements LearnerHost {
   #isHistoryStrange = false;
   #truncationEnd: TruncationEnd = 'none';
   /** Tells the leader that this server is ready to take over; null unless it is waiting. */
-  #sayReady: (() => void) | null = null;
+  #sendReady: (() => void) | null = null;
 
   constructor(
     parts: MemberContext,
@@ -124,8 +124,8 @@ export class Learning extends RoleHost implements LearnerHost {
   get term(): Term {
     const { leaderSid, step, watch } = this.learner;
     const isWatching = isSynchronised(step);
-    const { silentMs, patienceMs } = watch;
-    return { leaderSid, epoch: this.storage.acceptedEpoch, isWatching, silentMs, patienceMs };
+    const { silentMs, suspectAfterMs } = watch;
+    return { leaderSid, epoch: this.storage.acceptedEpoch, isWatching, silentMs, suspectAfterMs };
   }
 
   get upstream(): Upstream {
@@ -134,7 +134,7 @@ export class Learning extends RoleHost implements LearnerHost {
   }
 
   get appliedZxid(): number {
-    return this.parts.clients.kept.isKeeping ? this.lastProcessedZxid : ZXID_NONE;
+    return this.parts.clients.paused.isBetweenRoles ? this.lastProcessedZxid : ZXID_NONE;
   }
 
   get observersBehindMs(): number {
@@ -239,13 +239,13 @@ export class Learning extends RoleHost implements LearnerHost {
 
   truncate(zxid: number): void {
     const needsReload = this.lastProcessedZxid > zxid;
-    if (needsReload) this.closeKept('the tree must be loaded again after a truncation');
+    if (needsReload) this.closePaused('the tree must be loaded again after a truncation');
     this.log(
       'info',
       'Learner',
       `Truncating log to get in sync with the leader 0x${zxidToHex(zxid)}`,
     );
-    if (this.server.disk.truncate(zxid) === 'impossible') {
+    if (this.server.storage.truncate(zxid) === 'impossible') {
       this.#truncationEnd = 'impossible';
       return;
     }
@@ -263,13 +263,13 @@ export class Learning extends RoleHost implements LearnerHost {
     }
     this.server.loader.reload(() => {
       this.isMemoryUnbacked = false;
-      if (this.server.disk.damage === null) this.#truncationEnd = 'done';
+      if (this.server.storage.damage === null) this.#truncationEnd = 'done';
       else this.leave("this server's data is damaged");
     });
   }
 
   receiveSnapshot(link: PacketLink, zxid: number): void {
-    this.closeKept('the leader is sending a snapshot');
+    this.closePaused('the leader is sending a snapshot');
     this.log('info', 'Learner', `Getting a snapshot from leader 0x${zxidToHex(zxid)}`);
     this.server.overload.measure();
     this.#intake = new SnapshotIntake(this.server.state.beginLoad(), zxid);
@@ -311,33 +311,33 @@ export class Learning extends RoleHost implements LearnerHost {
     return this.parts.tail.writtenSince;
   }
 
-  keepHistory(): void {
+  preserveHistory(): void {
     this.#isHistoryStrange = true;
   }
 
   nameLostHistory(): boolean {
-    const { disk } = this.server;
-    const { id, voters } = disk.origin;
+    const { storage } = this.server;
+    const { id, voters } = storage.origin;
     // The ID makes the others yield to this server, and a damaged server could not lead them.
-    if (id !== 0 || disk.damage !== null) return false;
+    if (id !== 0 || storage.damage !== null) return false;
     if (!this.#isLost(this.#intake as SnapshotIntake)) return false;
     // The first client write of a new ensemble may have reached no other member. With an ID, this
     // history would make those members look as if they had lost their volumes.
     const { writtenSince } = this;
-    if (this.#wasProposed(writtenSince) && writtenSince > disk.committedZxid) return false;
-    disk.nameOrigin({ id: this.server.historyId(), voters });
+    if (this.#wasProposed(writtenSince) && writtenSince > storage.committedZxid) return false;
+    storage.nameOrigin({ id: this.server.historyId(), voters });
     return true;
   }
 
   installSnapshot(historyId: number): number {
-    const { state, disk, committedLog, config } = this.server;
+    const { state, storage, committedLog, config } = this.server;
     const intake = this.#intake as SnapshotIntake;
     this.#intake = null;
-    const isOldKept = this.#isLost(intake);
-    if (isOldKept) this.#tellKept(intake.zxid);
+    const preservesOldFiles = this.#isLost(intake);
+    if (preservesOldFiles) this.#logReplacedHistory(intake.zxid);
     // Their clients may rely on watches of the history that is being replaced.
     if (this.#isHistoryStrange) this.parts.clients.locals.closeAll();
-    const oldFiles = isOldKept ? 'kept' : this.stateCheck.oldFiles;
+    const oldFiles = preservesOldFiles ? 'kept' : this.stateCheck.oldFiles;
     const isExact = this.leaderVersion > 0;
     intake.install(isExact);
     state.agreement.dependentEpoch = this.learner.epoch;
@@ -350,7 +350,7 @@ export class Learning extends RoleHost implements LearnerHost {
     if (!config.reconfigEnabled) this.parts.reconfiguration.show();
     const digest = config.digestEnabled ? (isExact ? state.digest() : UNKNOWN_DIGEST) : null;
     const { zxid } = intake;
-    this.#installToken = disk.installSnapshot(
+    this.#installToken = storage.installSnapshot(
       state.openStream(),
       zxid,
       digest,
@@ -362,28 +362,28 @@ export class Learning extends RoleHost implements LearnerHost {
 
   /** Whether clients have written something here that the leader's history lacks. */
   #isLost(intake: SnapshotIntake): boolean {
-    const { state, disk } = this.server;
+    const { state, storage } = this.server;
     const { lastProcessedZxid } = state;
-    if (disk.damage !== null) {
+    if (storage.damage !== null) {
       // Only a commit watermark shows which transactions were committed.
-      const hasWatermark = disk.historyId !== 0 || this.#wasProposed(disk.damage.zxidMin);
-      const certainZxid = hasWatermark ? disk.committedZxid : disk.damage.zxidMin;
+      const hasWatermark = storage.historyId !== 0 || this.#wasProposed(storage.damage.zxidMin);
+      const certainZxid = hasWatermark ? storage.committedZxid : storage.damage.zxidMin;
       return this.#isHistoryStrange || certainZxid > intake.zxid;
     }
     if (this.writtenSince === 0) return false;
-    const isUndone = Math.min(disk.committedZxid, disk.lastLoggedZxid) > intake.zxid;
+    const isUndone = Math.min(storage.committedZxid, storage.lastLoggedZxid) > intake.zxid;
     return this.#isHistoryStrange || isUndone || !intake.load.continues(lastProcessedZxid);
   }
 
   /** Whether Zabra logged this zxid here in an ensemble, where logging does not commit it. */
   #wasProposed(zxid: number): boolean {
-    const { origin, ownSinceZxid } = this.server.disk;
+    const { origin, ownSinceZxid } = this.server.storage;
     return (origin.voters?.length ?? 0) > 1 && zxid >= ownSinceZxid;
   }
 
-  #tellKept(zxid: number): void {
-    const { disk } = this.server;
-    const lastLoggedZxid = disk.damage?.zxidMin ?? disk.lastLoggedZxid;
+  #logReplacedHistory(zxid: number): void {
+    const { storage } = this.server;
+    const lastLoggedZxid = storage.damage?.zxidMin ?? storage.lastLoggedZxid;
     const name = keptName(lastLoggedZxid, '*');
     this.log(
       'error',
@@ -408,16 +408,16 @@ export class Learning extends RoleHost implements LearnerHost {
     state.onLeader(this.leaderVersion > 0);
     state.assumeExact();
     this.stateCheck.onServing();
-    const { requests, kept } = clients;
+    const { requests, paused } = clients;
     const order = new LearnerSequencer(this.server, requests, this.learner, this.leaderVersion);
     this.order = order;
     if (this.leaderVersion >= Since.LEASES) {
       this.leaseCheck = new LeaseCheck(this.server.pace, clients.leases, this.learner, order);
     }
     if (this.#pressure === null) this.#beginHeadroomReports();
-    this.screenKept();
-    kept.claim(order);
-    if (kept.isRejoining(this.upstream)) order.catchUp(() => this.#serve(order, epoch));
+    this.screenPaused();
+    paused.claim(order);
+    if (paused.isRejoining(this.upstream)) order.catchUp(() => this.#serve(order, epoch));
     else this.#serve(order, epoch);
   }
 
@@ -426,7 +426,7 @@ export class Learning extends RoleHost implements LearnerHost {
     this.commits = order;
     // Start this first, so that observers are not sent back the results of our clients' requests.
     this.#serveObservers(order, epoch);
-    this.parts.clients.kept.serve(order, this.upstream);
+    this.parts.clients.paused.serve(order, this.upstream);
     this.#master.onServing();
     const seen = epochOf(state.lastProcessedZxid);
     this.log(
@@ -446,7 +446,7 @@ export class Learning extends RoleHost implements LearnerHost {
     const { overload } = this.server;
     if (this.isObserver || this.leaderVersion < Since.HEADROOM) return;
     this.#pressure = new FollowerPressure(overload, this.leaderVersion, (...report) =>
-      this.learner.handOver?.sayHeadroom(...report),
+      this.learner.handOver?.sendHeadroom(...report),
     );
     overload.measure();
     this.#pressure.tick();
@@ -465,7 +465,7 @@ export class Learning extends RoleHost implements LearnerHost {
   }
 
   onPrepareToLead(onReady: () => void): void {
-    this.#sayReady = onReady;
+    this.#sendReady = onReady;
     this.parts.quorumListener.open();
   }
 
@@ -514,8 +514,8 @@ export class Learning extends RoleHost implements LearnerHost {
     this.#truncationEnd = 'none';
     if (end !== 'none') this.learner.onTruncated(end === 'done');
     if (this.parts.quorumListener.isOpen) {
-      this.#sayReady?.();
-      this.#sayReady = null;
+      this.#sendReady?.();
+      this.#sendReady = null;
     }
     this.#watchStall();
     this.#watchMaster();

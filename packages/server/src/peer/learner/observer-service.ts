@@ -117,8 +117,8 @@ export class ObserverService implements ObserverMasterHost {
     for (const observer of this.master.handlers.values()) this.onLearnerGone(observer);
   }
 
-  get witness(): ObserverMasterHost['witness'] {
-    return this.#role.witness;
+  get digestEvidence(): ObserverMasterHost['digestEvidence'] {
+    return this.#role.digestEvidence;
   }
 
   openSnapshot(): SnapshotStream {
@@ -126,11 +126,11 @@ export class ObserverService implements ObserverMasterHost {
   }
 
   openHistory(afterZxid: number, untilZxid: number, isPreferred: boolean): HistoryStream | null {
-    return this.#role.server.disk.openHistory(afterZxid, untilZxid, isPreferred);
+    return this.#role.server.storage.openHistory(afterZxid, untilZxid, isPreferred);
   }
 
   openLog(afterZxid: number, readBytesMax: number): HistoryStream | null {
-    return this.#role.server.disk.followLog(afterZxid, readBytesMax);
+    return this.#role.server.storage.followLog(afterZxid, readBytesMax);
   }
 
   onSynchronise(kind: SyncKind, isFromLog: boolean): void {
@@ -181,7 +181,7 @@ export class ObserverService implements ObserverMasterHost {
     this.#order.revalidateFor(sessionHi, sessionLo, timeoutMs, onAnswer, ticket);
   }
 
-  onKeptSession(
+  onSessionClaim(
     learner: LearnerOwner,
     hi: number,
     lo: number,
@@ -225,9 +225,9 @@ export class ObserverService implements ObserverMasterHost {
 
   /** Touches the observer's sessions for the rest of its lease, but for at most `msMax`. */
   #hold(observer: LearnerHandler, msMax: number): void {
-    if (observer.hearing.isFinal) return;
+    if (observer.lease.isFinal) return;
     const { sessions } = this.#role.server.state.database;
-    const silentMs = this.nowMs() - observer.hearing.heardMs;
+    const silentMs = this.nowMs() - observer.lease.heardMs;
     for (const [hi, lo] of this.sessions.ownedBy(observer)) {
       const restMs = Math.ceil(sessions.timeoutMs(hi, lo) - silentMs);
       if (restMs > 0) this.onTouch(hi, lo, Math.min(restMs, msMax));

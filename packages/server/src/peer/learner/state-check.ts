@@ -8,7 +8,12 @@ import { epochOf, int64Hex, zxidToHex } from '@zabra/protocol';
 import type { OldFiles } from '../../log/storage.ts';
 import { Standing } from '../../ops/digest-agreement.ts';
 import type { LearnerStateCheck } from '../../zab/learner/learner-host.ts';
-import { hasDigest, isSameDigest, Opinion, type Testimony } from '../../zab/testimony.ts';
+import {
+  hasDigest,
+  isSameDigest,
+  DigestComparison,
+  type DigestReport,
+} from '../../zab/digest-report.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { SnapshotIntake } from './snapshot-intake.ts';
 
@@ -20,7 +25,7 @@ export class StateCheck implements LearnerStateCheck {
   /** A snapshot was asked for only to see whether we lack transactions. */
   #isProbing = false;
   /** The leader's description of the tree that it is sending. */
-  #announced: Testimony | null = null;
+  #announced: DigestReport | null = null;
   /** A mismatch that began at this zxid has already been reported. */
   #knownSinceZxid: number;
 
@@ -31,20 +36,24 @@ export class StateCheck implements LearnerStateCheck {
   }
 
   get damagedZxidMax(): number | null {
-    return this.#server.disk.damage?.zxidMax ?? null;
+    return this.#server.storage.damage?.zxidMax ?? null;
   }
 
-  opinionOn(theirs: Testimony): number {
-    const { witness, state } = this.#server;
+  compareWith(theirs: DigestReport): number {
+    const { digestEvidence, state } = this.#server;
     // We may have kept proposals that the leader has not committed yet.
     const isComparable = state.lastProcessedZxid <= theirs.zxid;
-    if (!isComparable || !hasDigest(theirs) || !hasDigest(witness)) return Opinion.ABSTAINS;
-    if (isSameDigest(theirs, witness)) {
+    if (!isComparable || !hasDigest(theirs) || !hasDigest(digestEvidence))
+      return DigestComparison.NOT_COMPARED;
+    if (isSameDigest(theirs, digestEvidence)) {
       state.agreement.onConfirmed(theirs);
-      return Opinion.AGREES;
+      return DigestComparison.MATCHES;
     }
     state.agreement.isDisputed = true;
-    const [own, other] = [int64Hex(witness.hi, witness.lo), int64Hex(theirs.hi, theirs.lo)];
+    const [own, other] = [
+      int64Hex(digestEvidence.hi, digestEvidence.lo),
+      int64Hex(theirs.hi, theirs.lo),
+    ];
     const found = `its digest is 0x${own}, but the leader's digest is 0x${other}`;
     const message = `The data of this server differs at zxid 0x${zxidToHex(theirs.zxid)}: ${found}`;
     this.#server.log(
@@ -52,10 +61,10 @@ export class StateCheck implements LearnerStateCheck {
       'Learner',
       `${message}. Not serving clients until it is known which server has the correct data`,
     );
-    return Opinion.DIFFERS;
+    return DigestComparison.DIFFERS;
   }
 
-  awaitsComparison(theirs: Testimony): boolean {
+  awaitsComparison(theirs: DigestReport): boolean {
     const { agreement, lastProcessedZxid } = this.#server.state;
     return agreement.isMismatching && lastProcessedZxid > theirs.zxid;
   }
@@ -71,8 +80,8 @@ export class StateCheck implements LearnerStateCheck {
     return `transactions after 0x${zxidToHex(gap.afterZxid)} may be missing on this server`;
   }
 
-  onSnapshotAnnounced(testimony: Testimony | null): void {
-    this.#announced = testimony;
+  onSnapshotAnnounced(report: DigestReport | null): void {
+    this.#announced = report;
   }
 
   get contestedZxid(): number | null {
@@ -102,11 +111,11 @@ export class StateCheck implements LearnerStateCheck {
 
   /** What to do with the old files of a continued history: keep them if either side is in doubt. */
   get oldFiles(): OldFiles {
-    const { state, disk } = this.#server;
+    const { state, storage } = this.#server;
     const { isInDoubt, isMismatching, standing } = state.agreement;
     const isLeaderWorse =
       this.#announced?.standing === Standing.CONTRADICTED && standing === Standing.MATCHED;
-    const isOwnBad = disk.damage !== null || isInDoubt || isMismatching;
+    const isOwnBad = storage.damage !== null || isInDoubt || isMismatching;
     return isOwnBad || isLeaderWorse ? 'set-aside' : 'removed';
   }
 

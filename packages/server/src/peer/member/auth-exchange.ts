@@ -17,7 +17,7 @@ import type { DigestMd5 } from '../../ops/identity/digest-md5.ts';
 /** `more`: more bytes are needed; `passed`: the exchange is complete; otherwise a refusal. */
 export type Verdict = 'more' | 'passed' | { readonly refusal: string };
 
-export type SayAuth = (status: number, token: Uint8Array) => void;
+export type SendAuth = (status: number, token: Uint8Array) => void;
 
 export interface AuthExchange {
   /** Consumes complete packets from the cursor. Not called again after a final verdict. */
@@ -30,13 +30,13 @@ const NO_TOKEN = new Uint8Array(0);
 export class AcceptedExchange implements AuthExchange {
   readonly #digest: DigestMd5;
   readonly #isRequired: boolean;
-  readonly #say: SayAuth;
+  readonly #send: SendAuth;
 
   /** `isRequired`: refuse peers that do not attempt SASL. */
-  constructor(digest: DigestMd5, isRequired: boolean, say: SayAuth) {
+  constructor(digest: DigestMd5, isRequired: boolean, send: SendAuth) {
     this.#digest = digest;
     this.#isRequired = isRequired;
-    this.#say = say;
+    this.#send = send;
   }
 
   /** Empty if the peer did not have to authenticate. */
@@ -54,7 +54,7 @@ export class AcceptedExchange implements AuthExchange {
       const answer = this.#digest.answer(packet.token);
       if (answer === null) return this.#refuse('its user name or password is wrong');
       const { isDone } = this.#digest;
-      this.#say(isDone ? QuorumAuthStatus.SUCCESS : QuorumAuthStatus.IN_PROGRESS, answer);
+      this.#send(isDone ? QuorumAuthStatus.SUCCESS : QuorumAuthStatus.IN_PROGRESS, answer);
       if (isDone) return 'passed';
     }
     return 'more';
@@ -66,7 +66,7 @@ export class AcceptedExchange implements AuthExchange {
   }
 
   #refuse(refusal: string): Verdict {
-    this.#say(QuorumAuthStatus.ERROR, NO_TOKEN);
+    this.#send(QuorumAuthStatus.ERROR, NO_TOKEN);
     return { refusal };
   }
 }
@@ -74,13 +74,13 @@ export class AcceptedExchange implements AuthExchange {
 /** The exchange on an outgoing connection, where both sides authenticate in turn. */
 export class DialedExchange implements AuthExchange {
   readonly #digest: DigestExchange;
-  readonly #say: SayAuth;
+  readonly #send: SendAuth;
 
   /** Sends the first packet immediately. */
-  constructor(digest: DigestExchange, say: SayAuth) {
+  constructor(digest: DigestExchange, send: SendAuth) {
     this.#digest = digest;
-    this.#say = say;
-    say(QuorumAuthStatus.IN_PROGRESS, NO_TOKEN);
+    this.#send = send;
+    send(QuorumAuthStatus.IN_PROGRESS, NO_TOKEN);
   }
 
   step(r: JuteReader): Verdict {
@@ -97,7 +97,7 @@ export class DialedExchange implements AuthExchange {
       if (step.kind === 'fault') return { refusal: step.reason };
       if (isLast !== (step.kind === 'done')) return { refusal: 'it ended SASL at the wrong step' };
       if (step.kind === 'done') return 'passed';
-      this.#say(QuorumAuthStatus.IN_PROGRESS, step.token);
+      this.#send(QuorumAuthStatus.IN_PROGRESS, step.token);
     }
     return 'more';
   }

@@ -13,7 +13,7 @@ import {
   ServerState,
   writeInit,
 } from '@zabra/protocol';
-import { type Said, say } from '../booth.test-kit.ts';
+import { type SentNotification, say } from '../fixture-voter.test-kit.ts';
 import {
   configOf,
   FOUR,
@@ -64,7 +64,12 @@ describe('a voter that has lost its disk', () => {
 });
 
 /** Connects server `sid` to our election port. Server 9 is in none of our configurations. */
-function callIn(fixture: MemberFixture, said: Partial<Said>, sid = 9, host = `h${sid}`): void {
+function callIn(
+  fixture: MemberFixture,
+  said: Partial<SentNotification>,
+  sid = 9,
+  host = `h${sid}`,
+): void {
   const vote = { version: 2, leader: sid, zxid: makeZxid(5, 5), electionEpoch: 1, peerEpoch: 5 };
   const w = new JuteWriter();
   writeInit(w, sid, [{ host, port: 3888 }], false);

@@ -19,11 +19,11 @@ import { ElectionMesh } from '../../zab/election/election-mesh.ts';
 import { FastLeaderElection } from '../../zab/election/fast-leader-election.ts';
 import { type HeardVote, HeldVotes } from '../../zab/election/held-votes.ts';
 import { PreVote, type PreVoteHost, type Term } from '../../zab/election/pre-vote.ts';
-import { Reach } from '../../zab/election/reach.ts';
+import { QuorumProbe } from '../../zab/election/quorum-probe.ts';
 import type { ElectionLink } from '../../zab/links.ts';
 import type { PreVoteMessage } from '../../zab/pre-vote-message.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
-import { OtherHistories, SINCE_NEVER, type ToldHistory } from '../../zab/other-histories.ts';
+import { OtherHistories, SINCE_NEVER, type ReportedHistory } from '../../zab/other-histories.ts';
 import { isVoterOfAny, type QuorumVerifier } from '../../zab/quorum-verifier.ts';
 import type { Vote } from '../../zab/vote.ts';
 import type { LogLevel } from '../../zab/zab-host.ts';
@@ -31,7 +31,7 @@ import { ReadOnlyService } from '../clients/read-only-service.ts';
 import { Candidacy } from './candidacy.ts';
 import type { MemberContext } from './member-context.ts';
 import { PendingConfig } from './pending-config.ts';
-import { RivalHistories } from './rival-histories.ts';
+import { ConflictingHistories } from './conflicting-histories.ts';
 import { StaticMembers } from './static-members.ts';
 
 /** Names that do not resolve and members that are missing are tried again at least this often. */
@@ -52,14 +52,14 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
   isYielding = false;
   /** The role that the member has; null during an election. */
   role: { readonly term: Term; onLooking?(sid: number): void } | null = null;
-  readonly #reach = new Reach(this);
+  readonly #quorumProbe = new QuorumProbe(this);
   readonly #parts: MemberContext;
   readonly #readOnly: ReadOnlyService;
   readonly #election: FastLeaderElection;
   readonly #pending: PendingConfig;
   readonly #heldVotes: HeldVotes;
   readonly #candidacy: Candidacy;
-  readonly #rivals: RivalHistories;
+  readonly #conflicts: ConflictingHistories;
   /** By sid, the version that a member declared in its last vote. */
   readonly #versions = new Map<number, number>();
   /** A member reported data, or this server has since become leader; see `takeStranger`. */
@@ -91,7 +91,7 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
     this.#pending = new PendingConfig(parts);
     this.#election = new FastLeaderElection(this);
     this.#candidacy = new Candidacy(parts);
-    this.#rivals = new RivalHistories(parts, this);
+    this.#conflicts = new ConflictingHistories(parts, this);
     this.#heldVotes = new HeldVotes(config.sid);
   }
 
@@ -143,17 +143,17 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
     return this.#candidacy.gapZxid;
   }
 
-  get ownHistory(): ToldHistory {
-    const { disk } = this.#parts.server;
+  get ownHistory(): ReportedHistory {
+    const { storage } = this.#parts.server;
     if (this.#isEmpty) return { id: 0, since: SINCE_NEVER };
-    if (disk.damage !== null) return this.#candidacy.damagedHistory(disk.damage.zxidMin);
-    return { id: disk.origin.id, since: this.#parts.tail.writtenSince };
+    if (storage.damage !== null) return this.#candidacy.damagedHistory(storage.damage.zxidMin);
+    return { id: storage.origin.id, since: this.#parts.tail.writtenSince };
   }
 
   /** An accepted epoch alone is not a history: the member may not have been synced yet. */
   get #isEmpty(): boolean {
-    const { disk } = this.#parts.server;
-    return disk.lastLoggedZxid <= 0 && disk.currentEpoch === 0 && disk.damage === null;
+    const { storage } = this.#parts.server;
+    return storage.lastLoggedZxid <= 0 && storage.currentEpoch === 0 && storage.damage === null;
   }
 
   /**
@@ -168,11 +168,11 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
 
   /** Enters LOOKING with a vote that covers everything in the log, and nothing more (S1). */
   look(): void {
-    const { disk, state, stats } = this.#parts.server;
+    const { storage, state, stats } = this.#parts.server;
     const { lastZxid } = this.#parts.tail;
     assert(
-      lastZxid === disk.lastLoggedZxid,
-      `Cannot vote: zxid ${lastZxid} in memory != logged zxid ${disk.lastLoggedZxid}`,
+      lastZxid === storage.lastLoggedZxid,
+      `Cannot vote: zxid ${lastZxid} in memory != logged zxid ${storage.lastLoggedZxid}`,
     );
     stats.lookingCount++;
     this.#lookingSinceMs = this.nowMs();
@@ -181,8 +181,8 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
     if (since > 0) this.#reportedId ||= id;
     this.histories.onLooking();
     this.#candidacy.onLooking();
-    this.#rivals.onLooking();
-    if (disk.damage === null && !state.agreement.isInDoubt) this.#readOnly.onLooking();
+    this.#conflicts.onLooking();
+    if (storage.damage === null && !state.agreement.isInDoubt) this.#readOnly.onLooking();
     this.#pending.onLooking();
     this.#parts.quorumListener.open();
     this.#isAboutToStart = true;
@@ -191,7 +191,7 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
   /** If our history `id` has no client writes, finds a member with data from another history. */
   #strangerTo(id: number): number {
     const { server, tail } = this.#parts;
-    if (server.disk.damage !== null) return SID_NONE;
+    if (server.storage.damage !== null) return SID_NONE;
     const stranger = this.histories.strangerTo(id, tail.lastZxid);
     const isMember = stranger !== SID_NONE && this.memberSids.includes(stranger);
     return isMember && tail.writtenSince === 0 ? stranger : SID_NONE;
@@ -209,7 +209,7 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
 
   /** A reconfiguration has named the leader, so there is no election. */
   appoint(leaderSid: number, zxid: number): Vote {
-    return this.#election.appoint(leaderSid, zxid, this.#parts.server.disk.currentEpoch);
+    return this.#election.appoint(leaderSid, zxid, this.#parts.server.storage.currentEpoch);
   }
 
   tick(): void {
@@ -221,25 +221,27 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
     this.#candidacy.remind();
     const isPendingOver = this.#pending.isOver;
     if (isPendingOver) this.#pending.forget();
-    if (this.#rivals.tick() || isPendingOver) this.#startOver();
+    if (this.#conflicts.tick() || isPendingOver) this.#startOver();
   }
 
   /** A server that learners cannot reach must not be elected: they could never join it. */
   #watchCandidacy(): void {
     if (this.#isAboutToStart) {
-      const isReady = this.#parts.quorumListener.isDecided && this.#reach.hasQuorum;
+      const isReady = this.#parts.quorumListener.isDecided && this.#quorumProbe.hasQuorum;
       if (isReady || this.nowMs() - this.#lookingSinceMs >= START_MS_MAX) this.#startOver();
     } else if (this.#election.looking && !this.#mayLead && this.#couldLead) this.#startOver();
   }
 
   get #couldLead(): boolean {
-    return this.#parts.quorumListener.isOpen && this.#candidacy.mayLead && this.#reach.hasQuorum;
+    return (
+      this.#parts.quorumListener.isOpen && this.#candidacy.mayLead && this.#quorumProbe.hasQuorum
+    );
   }
 
   /** A role has ended. No votes are sent until the disk is settled and `look` is called. */
   silence(hasServed: boolean): void {
     this.#decided = null;
-    if (!this.isObserver) this.#reach.askAll();
+    if (!this.isObserver) this.#quorumProbe.askAll();
     this.role = null;
     this.preVote.onRoleOver();
     this.#pending.onRoleOver(hasServed);
@@ -268,9 +270,9 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
     // A leadership transfer may follow, without an election.
     this.isYielding = false;
     const { server, membership } = this.#parts;
-    server.disk.nameVoters(membership.voters);
+    server.storage.nameVoters(membership.voters);
     // The others remember our last vote, and would step down for data that we no longer have.
-    if (this.#reportedId !== 0 && this.#reportedId !== server.disk.historyId) {
+    if (this.#reportedId !== 0 && this.#reportedId !== server.storage.historyId) {
       for (const sid of this.mesh.connected()) this.#election.onConnected(sid);
     }
     this.#reportedId = 0;
@@ -307,7 +309,7 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
     if (!this.memberSids.includes(sid)) return;
     this.#versions.set(sid, Math.max(this.#versions.get(sid) ?? 0, Since.LEASES));
     this.preVote.onMessage(sid, message);
-    this.#reach.onMessage(sid, message);
+    this.#quorumProbe.onMessage(sid, message);
   }
 
   connect(sid: number): void {
@@ -338,7 +340,7 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
     const { version, pendingText, history, gapZxid } = declared;
     const isMember = this.memberSids.includes(sid);
     if (isMember) this.#versions.set(sid, version);
-    this.#reach.askAgain(sid);
+    this.#quorumProbe.askAgain(sid);
     this.#pending.onHeard(sid);
     const isLater = notification.electionEpoch > this.#election.round;
     if (isLater && notification.state === ServerState.LOOKING) this.role?.onLooking?.(sid);
@@ -349,7 +351,7 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
       this.claimedEpochs.onVote(sid, notification);
       if (this.histories.onVote(sid, notification, history)) this.#onData();
     }
-    const vote = this.#rivals.screen(sid, notification);
+    const vote = this.#conflicts.screen(sid, notification);
     for (const heard of this.#countable({ sid, vote, isZabra: version > 0 })) {
       this.#election.onNotification(heard.sid, heard.vote, heard.isZabra);
     }
@@ -358,7 +360,7 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
   #onData(): void {
     this.#hasStrangerToCheck = true;
     if (!this.#election.looking || this.isYielding) return;
-    if (this.#strangerTo(this.#parts.server.disk.origin.id) !== SID_NONE) this.#startOver();
+    if (this.#strangerTo(this.#parts.server.storage.origin.id) !== SID_NONE) this.#startOver();
   }
 
   #countable(heard: HeardVote): readonly HeardVote[] {
@@ -375,9 +377,9 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
   #learn(sid: number, notification: Notification, pendingText: string): void {
     const { config, state } = notification;
     const { membership, reconfiguration } = this.#parts;
-    const { knownPlaces } = membership;
-    const isKnown = knownPlaces.has(sid, this.mesh.placesOf(sid));
-    const isOurs = (told: EnsembleConfig): boolean => isKnown || knownPlaces.hasMemberOf(told);
+    const { knownAddresses } = membership;
+    const isKnown = knownAddresses.has(sid, this.mesh.addressesOf(sid));
+    const isOurs = (told: EnsembleConfig): boolean => isKnown || knownAddresses.hasMemberOf(told);
     const isCommitted = config !== null && reconfiguration.adopt(config, isOurs);
     const isLooking = state === ServerState.LOOKING;
     const isPending = isLooking && this.#pending.onTold(pendingText, notification, isOurs);
@@ -386,13 +388,13 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
 
   #startOver(): void {
     const { server, quorumListener } = this.#parts;
-    const { disk } = server;
+    const { storage } = server;
     this.#decided = null;
     this.#isAboutToStart = false;
     // A configuration that was adopted in this election may have moved the port.
     if (quorumListener.failure === null) quorumListener.open();
     this.#mayLead = this.#couldLead;
-    const stranger = this.#strangerTo(disk.origin.id);
+    const stranger = this.#strangerTo(storage.origin.id);
     this.isYielding = stranger !== SID_NONE;
     if (this.isYielding) {
       this.log(
@@ -401,8 +403,8 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
         `Preferring server ${stranger} as leader: it has client data, and this server has none`,
       );
     }
-    const lastZxid = disk.damage?.zxidMax ?? disk.lastLoggedZxid;
-    const [zxid, epoch] = this.isYielding ? [0, 0] : [lastZxid, disk.currentEpoch];
+    const lastZxid = storage.damage?.zxidMax ?? storage.lastLoggedZxid;
+    const [zxid, epoch] = this.isYielding ? [0, 0] : [lastZxid, storage.currentEpoch];
     this.#election.start(zxid, epoch, this.#mayLead);
   }
 
@@ -412,6 +414,6 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
     for (const { host } of member?.addresses ?? []) this.#parts.server.ready.lookups.push(host);
     this.#election.onConnected(sid);
     this.preVote.onConnected(sid);
-    this.#reach.askAgain(sid);
+    this.#quorumProbe.askAgain(sid);
   }
 }

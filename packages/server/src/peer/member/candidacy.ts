@@ -6,12 +6,12 @@
 
 import { COUNTER_MAX, counterOf, makeZxid, zxidToHex } from '@zabra/protocol';
 import { Standing } from '../../ops/digest-agreement.ts';
-import type { ToldHistory } from '../../zab/other-histories.ts';
+import type { ReportedHistory } from '../../zab/other-histories.ts';
 import { hasQuorumOfAll } from '../../zab/quorum-verifier.ts';
 import type { MemberContext } from './member-context.ts';
 
 /** Members whose data matches their log get this long to elect one of themselves. */
-const DEFERENCE_MS = 1000;
+const YIELD_MS = 1000;
 const REMINDER_MS = 30_000;
 const REMEDY =
   'Start the members that are down. If no majority of members has intact data, stop all ' +
@@ -35,11 +35,11 @@ export class Candidacy {
 
   get mayLead(): boolean {
     const { server } = this.#parts;
-    if (server.disk.damage !== null) return false;
+    if (server.storage.damage !== null) return false;
     if (this.gapZxid !== 0 && !this.#isGapShared) return false;
     const { isMismatching, standing } = server.state.agreement;
     const isContradicted = isMismatching && standing === Standing.CONTRADICTED;
-    return !isContradicted || server.nowMs() - this.#lookingSinceMs >= DEFERENCE_MS;
+    return !isContradicted || server.nowMs() - this.#lookingSinceMs >= YIELD_MS;
   }
 
   /** If a quorum's mismatches start at the same transaction, its proposer had diverged. */
@@ -57,8 +57,8 @@ export class Candidacy {
    * Voters store the ID with their first transaction, and until then may replace it without asking
    * an observer. An observer that knows of no transaction therefore reports no ID.
    */
-  damagedHistory(zxidMin: number): ToldHistory {
-    const { historyId: id, committedZxid, currentEpoch } = this.#parts.server.disk;
+  damagedHistory(zxidMin: number): ReportedHistory {
+    const { historyId: id, committedZxid, currentEpoch } = this.#parts.server.storage;
     const mayHaveData = (id === 0 ? zxidMin : committedZxid) > 0;
     const mayBeReplaced = this.#parts.membership.isObserver && counterOf(zxidMin) === 0;
     return {
@@ -81,7 +81,7 @@ export class Candidacy {
     const now = server.nowMs();
     if (now < Math.max(this.#remindAtMs, this.#lookingSinceMs + REMINDER_MS)) return;
     this.#remindAtMs = now + REMINDER_MS;
-    const { damage } = server.disk;
+    const { damage } = server.storage;
     if (damage === null && this.mayLead) return;
     const fault =
       damage?.reason ?? `Transactions before 0x${zxidToHex(this.gapZxid)} may be missing`;

@@ -17,7 +17,7 @@ import type { Packet } from '../../zab/packet.ts';
 import type { QuorumAuthConfig } from '../api/quorum-auth-config.ts';
 import { type LinkKind, type LogLevel, type Output, Ready } from '../api/ready.ts';
 import { ServerStats } from '../context/server-stats.ts';
-import { Strangers } from '../context/strangers.ts';
+import { WrongProtocolLog } from '../context/wrong-protocol-log.ts';
 import { configOf } from '../fixture-config.test-kit.ts';
 import {
   type GateMesh,
@@ -39,7 +39,7 @@ export const AUTH: QuorumAuthConfig = {
 
 export class GateSide implements LinksOwner, GateMesh, LinkAuthenticatorOwner {
   readonly ready = new Ready();
-  readonly strangers = new Strangers(this);
+  readonly strangers = new WrongProtocolLog(this);
   readonly stats = new ServerStats();
   readonly config;
   readonly links: PeerLinks;

@@ -28,7 +28,7 @@ export class LearnerMasters {
   #order: readonly number[] = [];
   #next = 0;
   /** The master that served last and is tried next; -1 for none. */
-  #keptSid = -1;
+  #preferredSid = -1;
 
   constructor(membership: Membership, port: number, prng: Prng) {
     this.#membership = membership;
@@ -42,10 +42,10 @@ export class LearnerMasters {
     if (this.#port > 0 && membership.isObserver && !needsLeader) {
       const sid = this.#nextVoter(leaderSid);
       const onServing = (): void => {
-        this.#keptSid = sid;
+        this.#preferredSid = sid;
       };
       const onSilent = (): void => {
-        this.#keptSid = -1;
+        this.#preferredSid = -1;
       };
       if (sid >= 0) return { sid, addresses: this.#addressesOf(sid), onServing, onSilent };
     }
@@ -62,9 +62,9 @@ export class LearnerMasters {
       this.#order = order;
       this.#next = 0;
     }
-    const keptSid = this.#keptSid;
-    this.#keptSid = -1;
-    if (keptSid !== leaderSid && voters.includes(keptSid)) return keptSid;
+    const preferredSid = this.#preferredSid;
+    this.#preferredSid = -1;
+    if (preferredSid !== leaderSid && voters.includes(preferredSid)) return preferredSid;
     const others = this.#order.filter((sid) => sid !== leaderSid);
     return others[this.#next++ % others.length] ?? -1;
   }

@@ -25,7 +25,7 @@ import {
   AcceptedExchange,
   type AuthExchange,
   DialedExchange,
-  type SayAuth,
+  type SendAuth,
   type Verdict,
 } from './auth-exchange.ts';
 import { type LinkGate, MeshLink, type PeerLinks, type QuorumLink } from './peer-links.ts';
@@ -133,11 +133,11 @@ export class LinkAuthenticator implements LinkGate {
 
   /** Null if no authentication is needed. */
   #beginAt(link: Link): AuthExchange | null {
-    if (this.#login !== null) return new DialedExchange(this.#login.begin(), this.#sayTo(link));
+    if (this.#login !== null) return new DialedExchange(this.#login.begin(), this.#senderFor(link));
     if (this.#auth?.learnerRequiresSasl !== true) return null;
     const host = parseHostPort(link.remote)?.host ?? link.remote;
     const target = (this.#auth.servicePrincipal ?? '').replace('_HOST', host.toLowerCase());
-    return new DialedTicket(this.#askAbout(link, target), this.#sayTo(link));
+    return new DialedTicket(this.#askAbout(link, target), this.#senderFor(link));
   }
 
   /** The driver has validated a token. */
@@ -190,8 +190,8 @@ export class LinkAuthenticator implements LinkGate {
       return false;
     }
     // Of two members, the one with the smaller sid sends INIT, disconnects and is dialed back.
-    const isKnock = visit.init !== null && visit.init.length > 0;
-    if (this.#auth?.serverRequiresSasl === true || !isKnock) {
+    const isDialBackRequest = visit.init !== null && visit.init.length > 0;
+    if (this.#auth?.serverRequiresSasl === true || !isDialBackRequest) {
       this.#visits.delete(link.id);
       return true;
     }
@@ -222,7 +222,7 @@ export class LinkAuthenticator implements LinkGate {
   }
 
   #exchangeWith(link: Link, auth: QuorumAuthConfig): AuthExchange {
-    const [say, isRequired] = [this.#sayTo(link), auth.serverRequiresSasl];
+    const [say, isRequired] = [this.#senderFor(link), auth.serverRequiresSasl];
     if (auth.servicePrincipal === null) {
       const digest = new DigestMd5(auth.users, this.#server.hashes, QUORUM_SERVICE);
       return new AcceptedExchange(digest, isRequired, say);
@@ -315,7 +315,7 @@ export class LinkAuthenticator implements LinkGate {
     };
   }
 
-  #sayTo(link: Link): SayAuth {
+  #senderFor(link: Link): SendAuth {
     return (status, token) => {
       const w = this.#writer;
       w.reset();

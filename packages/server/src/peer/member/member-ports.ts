@@ -55,7 +55,7 @@ export class MemberPorts implements ReconfigurationOwner {
     if (!hasSameQuorumAddresses(sid, from, committed)) quorumListener.close();
     const { isSecureOnly } = this.#parts.server.config;
     if (own?.client && !isSecureOnly) this.#parts.clients.listener.move(own.client);
-    if (own?.secureClient) this.#parts.clients.listener.tellOfSecure(own.secureClient);
+    if (own?.secureClient) this.#parts.clients.listener.warnOfSecurePort(own.secureClient);
     if (this.#election.length === 0) return;
     const before = this.#election;
     this.#election = electionAddresses(own);

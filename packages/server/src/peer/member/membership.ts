@@ -17,7 +17,7 @@ import {
 } from '../../zab/ensemble-config.ts';
 import { formatEnsembleText } from '../../zab/ensemble-text.ts';
 import { majorityOf, makeVerifier, type QuorumVerifier } from '../../zab/quorum-verifier.ts';
-import { KnownPlaces } from './known-places.ts';
+import { KnownAddresses } from './known-addresses.ts';
 
 interface View {
   readonly config: EnsembleConfig;
@@ -29,7 +29,7 @@ interface View {
 export class Membership {
   readonly sid: number;
   /** Distinguishes messages of this ensemble from those of another. */
-  readonly knownPlaces = new KnownPlaces();
+  readonly knownAddresses = new KnownAddresses();
   #committed: View;
   #proposed: View | null = null;
   #verifiers: readonly QuorumVerifier[];
@@ -41,7 +41,7 @@ export class Membership {
   /** `proposed` is dropped unless it is the newer one. */
   constructor(sid: number, committed: EnsembleConfig, proposed: EnsembleConfig | null) {
     this.sid = sid;
-    this.knownPlaces.learn(committed);
+    this.knownAddresses.learn(committed);
     this.#committed = viewOf(committed);
     this.#verifiers = [this.#committed.verifier];
     this.#own = memberOf(committed, sid) ?? (proposed === null ? null : memberOf(proposed, sid));
@@ -124,7 +124,7 @@ export class Membership {
     const isNew = ({ sid }: Member): boolean => memberOf(this.committed, sid) === null;
     const known = this.committed.members.map((member) => {
       const next = proposed.find(({ sid }) => sid === member.sid);
-      return next === undefined ? member : { ...member, addresses: inBothPlaces(member, next) };
+      return next === undefined ? member : { ...member, addresses: addressesOfBoth(member, next) };
     });
     return [...known, ...proposed.filter(isNew)];
   }
@@ -145,7 +145,7 @@ export class Membership {
     if (version <= this.committed.version || version === this.#proposed?.config.version) {
       return false;
     }
-    this.knownPlaces.learn(config);
+    this.knownAddresses.learn(config);
     this.#proposed = viewOf(config);
     this.#verifiers = [this.#committed.verifier, this.#proposed.verifier];
     return true;
@@ -162,7 +162,7 @@ export class Membership {
   /** True if the commit is new. A newer proposed configuration is kept. */
   commit(config: EnsembleConfig): boolean {
     if (config.version <= this.committed.version) return false;
-    this.knownPlaces.learn(config);
+    this.knownAddresses.learn(config);
     this.#committed = viewOf(config);
     if ((this.proposed?.version ?? 0) <= config.version) this.#proposed = null;
     const proposed = this.#proposed === null ? [] : [this.#proposed.verifier];
@@ -193,7 +193,7 @@ function withCanonicalHost<T extends { readonly host: string }>(place: T): T {
   return { ...place, host: canonicalHost(place.host) };
 }
 
-function inBothPlaces({ addresses }: Member, next: Member): readonly MemberAddress[] {
+function addressesOfBoth({ addresses }: Member, next: Member): readonly MemberAddress[] {
   const isNew = (a: MemberAddress): boolean => !addresses.some((b) => isSameAddress(a, b));
   return [...addresses, ...next.addresses.filter(isNew)];
 }

@@ -6,13 +6,13 @@ import { JuteWriter, PacketType, packetName, writeQuorumPacket } from '@zabra/pr
 import { OwnPacket } from '../../zab/own-packets.ts';
 import type { Packet } from '../../zab/packet.ts';
 import { Ready } from '../api/ready.ts';
-import { Strangers } from '../context/strangers.ts';
+import { WrongProtocolLog } from '../context/wrong-protocol-log.ts';
 import { configOf } from '../fixture-config.test-kit.ts';
 import { type LinksOwner, type MeshLink, PeerLinks, type QuorumLink } from './peer-links.ts';
 
 class Owner implements LinksOwner {
   readonly ready = new Ready();
-  readonly strangers = new Strangers({ nowMs: () => 0, log: () => undefined });
+  readonly strangers = new WrongProtocolLog({ nowMs: () => 0, log: () => undefined });
   readonly links = new PeerLinks(this, configOf());
   readonly heard: string[] = [];
   /** The length of a snapshot body. Later bytes are parsed as packets again. */

@@ -24,7 +24,7 @@ import type { Packet } from '../../zab/packet.ts';
 import { packetBytesMax } from '../api/options.ts';
 import type { PeerConfig } from '../api/peer-config.ts';
 import type { LinkKind, Output, Ready } from '../api/ready.ts';
-import type { Strangers } from '../context/strangers.ts';
+import type { WrongProtocolLog } from '../context/wrong-protocol-log.ts';
 
 export class LinkOutput implements Output {
   readonly id: number;
@@ -50,7 +50,7 @@ export interface LinkGate {
 /** The parts of the server that links depend on. */
 export interface LinkHost {
   readonly ready: Ready;
-  readonly strangers: Strangers;
+  readonly strangers: WrongProtocolLog;
 }
 
 /** The base class of both link types: output, an input gate, and two ways to close. */
@@ -61,7 +61,7 @@ abstract class PeerLink {
   readonly ready: Ready;
   /** Null once the link is in use. */
   gate: LinkGate | null = null;
-  readonly #strangers: Strangers;
+  readonly #strangers: WrongProtocolLog;
   #hasSpoken = false;
 
   constructor(kind: LinkKind, { ready, strangers }: LinkHost, id: number, remote: string) {

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { PacketType, ServerState } from '@zabra/protocol';
 import type { PeerConfig } from '../api/peer-config.ts';
-import type { Answer, Said } from '../booth.test-kit.ts';
+import type { Answer, SentNotification } from '../fixture-voter.test-kit.ts';
 import {
   configOf,
   followerOf,
@@ -35,7 +35,7 @@ function lookingFixture(changes: Partial<PeerConfig> = {}): MemberFixture {
 }
 
 /** The others hold the proposal, and want server 0 to lead. */
-function telling(said: Partial<Said> = {}): Answer {
+function telling(said: Partial<SentNotification> = {}): Answer {
   return (_sid, heard) => {
     if (heard.state !== LOOKING) return null;
     const vote = { ...heard, state: LOOKING, leader: 0, zxid: z(1, 2), peerEpoch: 1 };
@@ -101,7 +101,7 @@ describe('a member that never received a proposed configuration', () => {
   });
 
   it('ignores members that are not ahead or not looking, and old configurations', () => {
-    const rows: readonly (readonly [string, MemberFixture, Partial<Said>])[] = [
+    const rows: readonly (readonly [string, MemberFixture, Partial<SentNotification>])[] = [
       ['as far as we are', lookingFixture(), { zxid: 0, peerEpoch: 0, leader: 1 }],
       ['a follower', lookingFixture(), { state: FOLLOWING, leader: 2 }],
       ['no text', lookingFixture(), { pendingText: 'server.4' }],

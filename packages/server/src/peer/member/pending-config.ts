@@ -55,7 +55,7 @@ export class PendingConfig {
    */
   onTold(text: string, vote: Vote, isOurs: (config: EnsembleConfig) => boolean): boolean {
     const { server, membership, reconfiguration } = this.#parts;
-    const { currentEpoch, lastLoggedZxid } = server.disk;
+    const { currentEpoch, lastLoggedZxid } = server.storage;
     const isAhead = isBetter(vote.peerEpoch, vote.zxid, 0, currentEpoch, lastLoggedZxid, 0);
     if (text === '' || !isAhead) return false;
     const { config } = parseEnsembleText(text);

@@ -18,7 +18,7 @@ import type { ServerContext } from '../context/server-context.ts';
 import { isSameMembership, type Membership } from './membership.ts';
 import { shownConfig, shownVersion } from './shown-config.ts';
 
-type Server = Pick<ServerContext, 'config' | 'disk' | 'log' | 'ready' | 'state' | 'wallMs'>;
+type Server = Pick<ServerContext, 'config' | 'storage' | 'log' | 'ready' | 'state' | 'wallMs'>;
 
 /** The owner of the ports and connections that depend on the membership. */
 export interface ReconfigurationOwner {
@@ -107,7 +107,7 @@ export class Reconfiguration {
     }
     this.#log('info', `Configuration ${hex(config.version)} is committed: ${lineOf(config)}`);
     this.#store('committed', config);
-    this.#server.disk.nameVoters(membership.voters);
+    this.#server.storage.nameVoters(membership.voters);
     this.show();
     if (!isSameMembership(from, config)) this.owner?.onMembersCommitted(from);
     return true;
@@ -152,7 +152,7 @@ export class Reconfiguration {
   /** Drops a proposal that was not acknowledged. Call only while memory matches the disk. */
   goByHistory(): void {
     // A damaged history may have held that transaction.
-    if (this.#server.disk.damage !== null) return;
+    if (this.#server.storage.damage !== null) return;
     if (!this.holdsProposed) this.withdraw();
     // A list without a version was written by the operator, and overrides a history that may have
     // come from elsewhere.

@@ -8,12 +8,12 @@ import type { Storage } from '../../log/storage.ts';
 import type { CommittedLog } from '../../zab/committed-log.ts';
 import type { MemberPace } from '../../zab/member-pace.ts';
 import type { Proposal } from '../../zab/proposal.ts';
-import type { TreeWitness } from '../../zab/testimony.ts';
+import type { DigestEvidence } from '../../zab/digest-report.ts';
 import type { CommitSink } from '../../zab/zab-host.ts';
 import type { ZabLimits } from '../../zab/zab-limits.ts';
 import { zabLimits } from '../api/options.ts';
 import type { LogLevel } from '../api/ready.ts';
-import type { Upstream } from '../clients/kept-clients.ts';
+import type { Upstream } from '../clients/paused-clients.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import type { Campaign } from './campaign.ts';
 import type { MemberContext } from './member-context.ts';
@@ -36,7 +36,7 @@ export abstract class RoleHost implements CommitSink {
   divergence: string | null = null;
   /**
    * The next leadership transfer restores a snapshot. It ends all sessions, and may take longer
-   * than a role waits on behalf of kept clients.
+   * than a role waits on behalf of paused clients.
    */
   isRestoring = false;
   /** Whether a leadership transfer is ending the role. */
@@ -55,12 +55,12 @@ export abstract class RoleHost implements CommitSink {
     this.sid = parts.server.config.sid;
     this.limits = zabLimits(parts.server.config, parts.server.overload);
     this.pace = parts.server.pace;
-    this.storage = parts.server.disk;
-    this.txnLog = parts.server.disk.txnLog;
+    this.storage = parts.server.storage;
+    this.txnLog = parts.server.storage.txnLog;
     this.committedLog = parts.server.committedLog;
     this.reconfig = new RoleReconfig(parts.server, parts.reconfiguration, leaderSid, () => {
       // An older leader may make us close the connection, which would lose the reply.
-      if (!campaign.hasOlderMember) parts.clients.kept.deferReconfigReply();
+      if (!campaign.hasOlderMember) parts.clients.paused.deferReconfigReply();
     });
     this.commits = this;
     this.#onLeft = onLeft;
@@ -70,8 +70,8 @@ export abstract class RoleHost implements CommitSink {
     return this.server.state.lastProcessedZxid;
   }
 
-  get witness(): TreeWitness {
-    return this.server.witness;
+  get digestEvidence(): DigestEvidence {
+    return this.server.digestEvidence;
   }
 
   onDiverged(reason: string): void {
@@ -98,24 +98,24 @@ export abstract class RoleHost implements CommitSink {
 
   abstract get upstream(): Upstream;
 
-  /** Closes the kept clients if they cannot continue under this role's leader. */
-  screenKept(): void {
-    const { kept } = this.parts.clients;
-    const objection = kept.objectionTo(this.upstream, this.campaign.hasOlderMember);
-    if (objection !== null) this.closeKept(objection);
+  /** Closes the paused clients if they cannot continue under this role's leader. */
+  screenPaused(): void {
+    const { paused } = this.parts.clients;
+    const objection = paused.objectionTo(this.upstream, this.campaign.hasOlderMember);
+    if (objection !== null) this.closePaused(objection);
   }
 
   leave(reason: string): void {
     this.#onLeft(reason);
   }
 
-  /** Closes the clients that were kept from the previous role. */
-  closeKept(why: string): void {
-    if (this.parts.clients.kept.isKeeping) this.parts.clients.closeAll(why);
+  /** Closes the clients that the previous role left paused. */
+  closePaused(why: string): void {
+    if (this.parts.clients.paused.isBetweenRoles) this.parts.clients.closeAll(why);
   }
 
   /** Applies a commit before serving starts. */
   onCommitted(proposal: Proposal): void {
-    this.parts.clients.kept.apply(proposal);
+    this.parts.clients.paused.apply(proposal);
   }
 }

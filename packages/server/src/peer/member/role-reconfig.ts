@@ -22,7 +22,7 @@ import type { Membership } from './membership.ts';
 import type { Reconfiguration } from './reconfiguration.ts';
 import { shownConfig } from './shown-config.ts';
 
-type Server = Pick<ServerContext, 'disk' | 'log' | 'state'>;
+type Server = Pick<ServerContext, 'storage' | 'log' | 'state'>;
 
 /** Offsets of a transaction's type field and of its body. */
 const TYPE_OFFSET = 28;
@@ -149,7 +149,7 @@ export class RoleReconfig implements ReconfigHost {
    * older term, the leader knows whether it is in the history that we now share.
    */
   #isInHistory({ version }: EnsembleConfig, epoch: number): boolean {
-    return epochOf(version) === epoch && version <= this.#server.disk.lastLoggedZxid;
+    return epochOf(version) === epoch && version <= this.#server.storage.lastLoggedZxid;
   }
 
   /** The configuration of that transaction, which was proposed to us or is applied by now. */

@@ -15,7 +15,7 @@ import {
   textOf,
   z,
 } from '../ensemble-change.test-kit.ts';
-import { KnownPlaces } from './known-places.ts';
+import { KnownAddresses } from './known-addresses.ts';
 import { conflictOf } from './member-conflicts.ts';
 import { isSameMembership } from './membership.ts';
 
@@ -31,7 +31,7 @@ describe('a host that is spelled in two ways', () => {
   });
 
   it('matches the known address of a member', () => {
-    const places = new KnownPlaces();
+    const places = new KnownAddresses();
     places.learn(configOf(0, ...TYPED));
     assert.ok(places.hasMemberOf(configOf(0, TOLD[0])));
     assert.ok(places.has(2, [{ host: 'zk2.test', port: 2 }]));

@@ -20,14 +20,14 @@ function hear(exchange: AuthExchange, status: number): Verdict {
 function side() {
   const said: number[] = [];
   const asked: Uint8Array[] = [];
-  const say = (status: number): void => void said.push(status);
+  const send = (status: number): void => void said.push(status);
   const ask = (token: Uint8Array): void => void asked.push(token);
-  return { said, asked, say, ask };
+  return { said, asked, send, ask };
 }
 
 describe('AcceptedTicket', () => {
   const accept = (of: ReturnType<typeof side>, isRequired = true): AcceptedTicket =>
-    new AcceptedTicket(of.ask, of.say, isRequired, (name) =>
+    new AcceptedTicket(of.ask, of.send, isRequired, (name) =>
       name.includes('/zk1@') ? null : name,
     );
 
@@ -73,7 +73,7 @@ describe('AcceptedTicket', () => {
 describe('DialedTicket', () => {
   it('sends the first token, and succeeds once both sides are done', () => {
     const us = side();
-    const exchange = new DialedTicket(us.ask, us.say);
+    const exchange = new DialedTicket(us.ask, us.send);
     assert.equal(exchange.onAnswer(MORE), 'more');
     hear(exchange, IN_PROGRESS);
     assert.equal(exchange.onAnswer({ ...MORE, userName: 'zkquorum/zk1' }), 'more');
@@ -84,7 +84,7 @@ describe('DialedTicket', () => {
   it('rejects a server that accepts it too early or not at all', () => {
     for (const status of [SUCCESS, ERROR]) {
       const us = side();
-      const exchange = new DialedTicket(us.ask, us.say);
+      const exchange = new DialedTicket(us.ask, us.send);
       exchange.onAnswer(MORE);
       assert.match(JSON.stringify(hear(exchange, status)), /refusal/);
     }

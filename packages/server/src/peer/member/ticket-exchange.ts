@@ -11,7 +11,7 @@ import {
   readQuorumAuthPacket,
 } from '@zabra/protocol';
 import type { SaslAnswer } from '../api/ready.ts';
-import type { AuthExchange, SayAuth, Verdict } from './auth-exchange.ts';
+import type { AuthExchange, SendAuth, Verdict } from './auth-exchange.ts';
 
 const NO_TOKEN = new Uint8Array(0);
 const { IN_PROGRESS, SUCCESS, ERROR } = QuorumAuthStatus;
@@ -22,13 +22,13 @@ type RefusalOf = (principal: string) => string | null;
 type Evaluated = Pick<SaslAnswer, 'token' | 'userName' | 'failure'>;
 
 export abstract class TicketExchange implements AuthExchange {
-  readonly say: SayAuth;
+  readonly send: SendAuth;
   readonly #ask: Ask;
   #isAsking = false;
 
-  constructor(ask: Ask, say: SayAuth) {
+  constructor(ask: Ask, send: SendAuth) {
     this.#ask = ask;
-    this.say = say;
+    this.send = send;
   }
 
   /** Consumes at most one packet, because its token must be validated before the next. */
@@ -66,8 +66,8 @@ export class AcceptedTicket extends TicketExchange {
   /** Empty if the peer did not have to authenticate. */
   userName = '';
 
-  constructor(ask: Ask, say: SayAuth, isRequired: boolean, refusalOf: RefusalOf) {
-    super(ask, say);
+  constructor(ask: Ask, send: SendAuth, isRequired: boolean, refusalOf: RefusalOf) {
+    super(ask, send);
     this.#isRequired = isRequired;
     this.#refusalOf = refusalOf;
   }
@@ -83,18 +83,18 @@ export class AcceptedTicket extends TicketExchange {
   protected override onVerdict({ token, userName, failure }: Evaluated): Verdict {
     if (failure !== null) return this.#refuse(failure);
     if (userName === null) {
-      this.say(IN_PROGRESS, token ?? NO_TOKEN);
+      this.send(IN_PROGRESS, token ?? NO_TOKEN);
       return 'more';
     }
     const refusal = this.#refusalOf(userName);
     if (refusal !== null) return this.#refuse(refusal);
     this.userName = userName;
-    this.say(SUCCESS, NO_TOKEN);
+    this.send(SUCCESS, NO_TOKEN);
     return 'passed';
   }
 
   #refuse(refusal: string): Verdict {
-    this.say(ERROR, NO_TOKEN);
+    this.send(ERROR, NO_TOKEN);
     return { refusal };
   }
 }
@@ -103,8 +103,8 @@ export class AcceptedTicket extends TicketExchange {
 export class DialedTicket extends TicketExchange {
   #isDone = false;
 
-  constructor(ask: Ask, say: SayAuth) {
-    super(ask, say);
+  constructor(ask: Ask, send: SendAuth) {
+    super(ask, send);
     this.ask(NO_TOKEN);
   }
 
@@ -123,7 +123,7 @@ export class DialedTicket extends TicketExchange {
   protected override onVerdict({ token, userName, failure }: Evaluated): Verdict {
     if (failure !== null) return { refusal: failure };
     this.#isDone = userName !== null;
-    this.say(IN_PROGRESS, token ?? NO_TOKEN);
+    this.send(IN_PROGRESS, token ?? NO_TOKEN);
     return 'more';
   }
 }

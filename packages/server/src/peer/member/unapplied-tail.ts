@@ -10,19 +10,19 @@ import { OpCode, RingQueue } from '@zabra/protocol';
 import { txnType } from '../../log/log-entry.ts';
 import { isOfSession } from '../../zab/learner/learner-traffic.ts';
 import type { Proposal } from '../../zab/proposal.ts';
-import type { KeptClients } from '../clients/kept-clients.ts';
+import type { PausedClients } from '../clients/paused-clients.ts';
 import type { ServerContext } from '../context/server-context.ts';
 
 type Server = Pick<ServerContext, 'committedLog' | 'state'>;
 
 export class UnappliedTail {
   readonly #server: Server;
-  readonly #kept: KeptClients;
+  readonly #paused: PausedClients;
   readonly #proposals = new RingQueue<Proposal>();
 
-  constructor(server: Server, kept: KeptClients) {
+  constructor(server: Server, paused: PausedClients) {
     this.#server = server;
-    this.#kept = kept;
+    this.#paused = paused;
   }
 
   /** The zxid at which the tree will be once everything is applied. */
@@ -52,14 +52,14 @@ export class UnappliedTail {
     for (const { zxid, buffer, start } of this.#proposals) {
       if (txnType(buffer, start) === OpCode.reconfig) configZxid = zxid;
     }
-    this.applyUpTo(this.#kept.isKeeping ? configZxid : Number.POSITIVE_INFINITY);
+    this.applyUpTo(this.#paused.isBetweenRoles ? configZxid : Number.POSITIVE_INFINITY);
   }
 
   applyUpTo(zxid: number): void {
     const { state, committedLog } = this.#server;
     for (let next = this.#proposals.peek(); next !== undefined && next.zxid <= zxid; ) {
       this.#proposals.shift();
-      if (this.#kept.isKeeping) this.#kept.apply(next);
+      if (this.#paused.isBetweenRoles) this.#paused.apply(next);
       else state.replay(next.buffer, next.start, next.end);
       committedLog.add(next);
       next = this.#proposals.peek();

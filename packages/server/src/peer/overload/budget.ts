@@ -2,7 +2,7 @@
  * Derives every cap from the memory limit (ADR 49). The limit has two parts:
  *
  * - The *capacity* holds the data.
- * - The *kept* memory gives each other account a floor. The remainder is for the runtime.
+ * - The *overhead* gives each other account a floor. The remainder is for the runtime.
  *
  * Clients may borrow the capacity that the data leaves unused. While the disk stalls, the log may
  * borrow half of the rest. The four buffer accounts share what is unused after that.
@@ -13,10 +13,10 @@ import {
   BUFFER_PART,
   CAPACITY_PART_MIN,
   CLIENTS_PART,
-  KEPT_LARGE_BYTES,
-  KEPT_LARGE_PART,
-  KEPT_SMALL_BYTES,
-  KEPT_SMALL_PART,
+  OVERHEAD_LARGE_BYTES,
+  OVERHEAD_LARGE_PART,
+  OVERHEAD_SMALL_BYTES,
+  OVERHEAD_SMALL_PART,
   OPERATION_PART,
   RESERVE_PART,
 } from '../../ops/base/tuning.ts';
@@ -68,11 +68,11 @@ export interface Caps {
 }
 
 export function capacityOf(limitBytes: number): number {
-  const keptBytes = Math.min(
-    KEPT_SMALL_BYTES + limitBytes * KEPT_SMALL_PART,
-    KEPT_LARGE_BYTES + limitBytes * KEPT_LARGE_PART,
+  const overheadBytes = Math.min(
+    OVERHEAD_SMALL_BYTES + limitBytes * OVERHEAD_SMALL_PART,
+    OVERHEAD_LARGE_BYTES + limitBytes * OVERHEAD_LARGE_PART,
   );
-  return Math.floor(Math.max(limitBytes - keptBytes, limitBytes * CAPACITY_PART_MIN));
+  return Math.floor(Math.max(limitBytes - overheadBytes, limitBytes * CAPACITY_PART_MIN));
 }
 
 /** The capacity less the I/O threads. The floor is for a limit that is lowered after the start. */
@@ -83,11 +83,11 @@ export function dataCapacityOf({ limitBytes, threadBytes = 0 }: MemoryLimit): nu
 
 export function capsOf(limit: MemoryLimit, demands: Demands): Caps {
   const { limitBytes, ceilingBytes = limitBytes } = limit;
-  const keptBytes = limitBytes - capacityOf(limitBytes);
+  const overheadBytes = limitBytes - capacityOf(limitBytes);
   const capacityBytes = Math.min(dataCapacityOf(limit), ceilingBytes);
-  const reserveBytes = keptBytes * RESERVE_PART;
-  const clientFloorBytes = keptBytes * CLIENTS_PART;
-  const operationFloorBytes = keptBytes * OPERATION_PART;
+  const reserveBytes = overheadBytes * RESERVE_PART;
+  const clientFloorBytes = overheadBytes * CLIENTS_PART;
+  const operationFloorBytes = overheadBytes * OPERATION_PART;
   const operationBytes = Math.max(operationFloorBytes, demands.operationBytes);
   const unusedBytes = capacityBytes - demands.dataBytes - (operationBytes - operationFloorBytes);
   // Data cannot be evicted, so clients make up for any data beyond the reserve.
@@ -95,7 +95,7 @@ export function capsOf(limit: MemoryLimit, demands: Demands): Caps {
   const freeBytes = Math.max(0, unusedBytes - Math.max(0, demands.clientBytes - clientFloorBytes));
   const logLoanBytes = Math.min(freeBytes * LOG_LOAN_PART, LOG_LOAN_BYTES_MAX);
   const loanBytes = Math.min(demands.unsyncedBytes ?? 0, logLoanBytes);
-  const shareBytes = keptBytes * BUFFER_PART + (freeBytes - loanBytes) / BUFFER_ACCOUNTS.length;
+  const shareBytes = overheadBytes * BUFFER_PART + (freeBytes - loanBytes) / BUFFER_ACCOUNTS.length;
   return {
     capacityBytes,
     unusedBytes,

@@ -96,8 +96,8 @@ function logBytesBeyond(facts: DiskFacts, reserveLeft: number): number {
 function snapBytesBeyond(facts: DiskFacts, reserveLeft: number): number {
   const { snap, isShared, snapshotBytes, purgingBytes, storedBytes } = facts;
   if (isShared) return logBytesBeyond(facts, reserveLeft);
-  const keptBytes = snapshotBytes + Math.max(0, snapshotBytes - storedBytes);
-  return snap.freeBytes + purgingBytes - keptBytes - reserveOf(snap) * reserveLeft;
+  const snapshotRoomBytes = snapshotBytes + Math.max(0, snapshotBytes - storedBytes);
+  return snap.freeBytes + purgingBytes - snapshotRoomBytes - reserveOf(snap) * reserveLeft;
 }
 
 function bytesBeyond(facts: DiskFacts, reserveLeft: number): number {

@@ -78,9 +78,9 @@ it('does not count a logged refusal against the deletes of a client', () => {
   const name = `/${'n'.repeat(3000)}`;
   fixture.ask(create(name));
   fixture.setFree(256.1 * MIB);
-  const { lastLoggedZxid } = fixture.server.disk;
+  const { lastLoggedZxid } = fixture.server.storage;
   assert.equal(fixture.ask(multi(create('/a', 500_000), create('/b'))), REFUSED);
-  assert.equal(fixture.server.disk.lastLoggedZxid, lastLoggedZxid + 1);
+  assert.equal(fixture.server.storage.lastLoggedZxid, lastLoggedZxid + 1);
   fixture.setFree(200 * MIB);
   assert.equal(fixture.ask(multi(erase(name))), 'OK');
 });

@@ -22,7 +22,7 @@ export class FollowerPressure {
   readonly #leaderVersion: number;
   readonly #send: Send;
   #version = -1;
-  #told = { refusals: 0, slackBytes: Infinity, logSlackBytes: Infinity, atCost: 0 };
+  #reported = { refusals: 0, slackBytes: Infinity, logSlackBytes: Infinity, atCost: 0 };
 
   constructor(own: Overload, leaderVersion: number, send: Send) {
     this.#own = own;
@@ -36,7 +36,7 @@ export class FollowerPressure {
     if (this.#version === version) return;
     this.#version = version;
     if (slackBytes === Number.POSITIVE_INFINITY) return;
-    const told = this.#told;
+    const told = this.#reported;
     const { logSlackBytes } = diskSlack;
     const now = { refusals: this.#refusals, slackBytes, logSlackBytes, atCost: writes.appliedCost };
     const isStale = (slack: keyof Slack): boolean =>
@@ -46,14 +46,14 @@ export class FollowerPressure {
     // The leader answers each such report with at most one transaction.
     const isWaitingAgain = (now.refusals & AWAITS_TRANSACTION) !== 0 && now.atCost > told.atCost;
     if (isSame && !isWaitingAgain && !isStale('slackBytes') && !isStale('logSlackBytes')) return;
-    this.#told = now;
+    this.#reported = now;
     this.#send(now.refusals, now);
   }
 
   get #refusals(): number {
     const { ownRefusals, ledger, purge, disk } = this.#own;
     const mayAsk = this.#leaderVersion >= Since.EARLY_HEADROOM && disk.level < Level.SPENT;
-    const wish = mayAsk && purge.awaitsTransaction ? AWAITS_TRANSACTION : 0;
-    return ownRefusals | (ledger.level >= Level.FULL ? OUT_OF_MEMORY : 0) | wish;
+    const request = mayAsk && purge.awaitsTransaction ? AWAITS_TRANSACTION : 0;
+    return ownRefusals | (ledger.level >= Level.FULL ? OUT_OF_MEMORY : 0) | request;
   }
 }

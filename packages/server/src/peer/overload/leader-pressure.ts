@@ -104,7 +104,7 @@ export class LeaderPressure {
     if (this.#version === own.version) return;
     this.#version = own.version;
     this.decide();
-    for (const learner of leader.handlers.values()) learner.tellRefusals(own.writes.refusals);
+    for (const learner of leader.handlers.values()) learner.sendRefusals(own.writes.refusals);
     this.#makeWay();
   }
 

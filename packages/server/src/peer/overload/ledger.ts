@@ -183,15 +183,15 @@ export class Ledger {
   settleAll(): void {
     const { holders } = this;
     if (holders.length === 0) return;
-    let keptCount = 0;
+    let listedCount = 0;
     for (const holder of holders) {
       this.settle(holder);
       const { charge } = holder;
       charge.isListed = charge.inputBytes + charge.outputBytes > 0 || charge.list !== null;
       charge.isListed ||= kernelBytesOf(holder) > 0;
-      if (charge.isListed) holders[keptCount++] = holder;
+      if (charge.isListed) holders[listedCount++] = holder;
     }
-    holders.length = keptCount;
+    holders.length = listedCount;
   }
 
   #replaceList({ charge, lastList }: Holder): void {

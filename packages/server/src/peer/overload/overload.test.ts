@@ -58,11 +58,11 @@ describe('a full disk', () => {
     const fixture = new OverloadFixture();
     fixture.setFree(100 * MIB);
     const other = fixture.client();
-    const { lastLoggedZxid } = fixture.server.disk;
+    const { lastLoggedZxid } = fixture.server.storage;
     for (const op of [create('/a'), multi(create('/a'), create('/b'))]) {
       assert.equal(fixture.ask(op, other), REFUSED);
     }
-    assert.equal(fixture.server.disk.lastLoggedZxid, lastLoggedZxid);
+    assert.equal(fixture.server.storage.lastLoggedZxid, lastLoggedZxid);
     assert.equal(fixture.server.overload.writes.refusedCount, 2);
     fixture.setFree(255 * MIB);
     assert.equal(fixture.ask(create('/a')), REFUSED);

@@ -20,7 +20,7 @@ import type { Role } from '../api/peer-status.ts';
 import type { Ready } from '../api/ready.ts';
 import type { Clients } from '../clients/clients.ts';
 import type { ServerContext } from '../context/server-context.ts';
-import { Strangers } from '../context/strangers.ts';
+import { WrongProtocolLog } from '../context/wrong-protocol-log.ts';
 import { Leading } from '../leader/leading.ts';
 import { Learning } from '../learner/learning.ts';
 import { admitObserver } from '../learner/observer-service.ts';
@@ -37,7 +37,7 @@ import {
 } from '../member/peer-links.ts';
 import { RoleBackoff } from '../member/role-backoff.ts';
 import { EnsembleRestore } from './ensemble-restore.ts';
-import { LoneRestore } from './lone-restore.ts';
+import { PartialRestore } from './partial-restore.ts';
 import { announceLongTurn } from './long-turn.ts';
 
 /** How long connecting clients may wait for the next role after a serving role has ended. */
@@ -48,7 +48,7 @@ const SLOW_TURN_MS = 300;
 export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   readonly sid: number;
   readonly ready: Ready;
-  readonly strangers: Strangers;
+  readonly strangers: WrongProtocolLog;
   readonly links: PeerLinks;
   readonly campaign: Campaign;
   readonly gate: LinkAuthenticator;
@@ -57,7 +57,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   readonly #server: ServerContext;
   readonly #parts: MemberContext;
   readonly #backoff = new RoleBackoff();
-  readonly #loneRestore = new LoneRestore();
+  readonly #partialRestore = new PartialRestore();
   #role: Leading | Learning | null = null;
   /** The token of the pending `settle`; 0 unless a role is being left. */
   #settleToken = 0;
@@ -76,7 +76,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.#server = server;
     this.sid = server.config.sid;
     this.ready = server.ready;
-    this.strangers = new Strangers(server);
+    this.strangers = new WrongProtocolLog(server);
     this.links = new PeerLinks(this, server.config);
     this.#parts = new MemberContext(server, clients, this.links, ensemble);
     this.campaign = new Campaign(this.#parts);
@@ -284,7 +284,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   /** A leadership transfer is in progress, or has not produced a new leader yet. */
   get isLeavingLead(): boolean {
     if (this.#role instanceof Leading) return this.#role.leader.isHandingOver;
-    return this.#parts.clients.kept.isInTransfer;
+    return this.#parts.clients.paused.isInTransfer;
   }
 
   /** Transfers leadership to another member; false if that is not possible. */
@@ -308,7 +308,8 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.#stopping = true;
     this.restore.stop();
     if (this.#role !== null) this.#leave('this server is stopping');
-    if (this.#parts.clients.kept.isKeeping) this.#parts.clients.closeAll('this server is stopping');
+    if (this.#parts.clients.paused.isBetweenRoles)
+      this.#parts.clients.closeAll('this server is stopping');
     this.campaign.stop();
     this.#parts.quorumListener.close();
   }
@@ -323,18 +324,18 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   #lookSoon(): void {
     if (this.restore.takeTurn()) return;
     const appointment = this.#parts.reconfiguration.takeAppointment();
-    if (appointment !== null && !this.#stopping && this.#server.disk.damage === null) {
+    if (appointment !== null && !this.#stopping && this.#server.storage.damage === null) {
       this.#takeUp(this.campaign.appoint(appointment.leaderSid, appointment.zxid));
       return;
     }
-    const delayMs = Math.max(this.#backoff.delayMs, this.#loneRestore.delayMs);
+    const delayMs = Math.max(this.#backoff.delayMs, this.#partialRestore.delayMs);
     if (delayMs === 0) this.#look();
     else this.#lookAtMs = this.#server.nowMs() + delayMs;
   }
 
   #takeUp(vote: Vote): void {
     this.#backoff.onBegun(this.#server.nowMs());
-    this.#loneRestore.onElected(this.#server, vote);
+    this.#partialRestore.onElected(this.#server, vote);
     const onLeft = (reason: string): void => this.#leave(reason);
     if (vote.state === ServerState.LEADING) {
       this.#lead(onLeft);
@@ -343,7 +344,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.#parts.quorumListener.close();
     const what = this.#parts.membership.isObserver ? 'OBSERVING' : 'FOLLOWING';
     this.#server.log('info', 'QuorumPeer', `${what} ${vote.leader}`);
-    this.#tellElection(what);
+    this.#logElection(what);
     const role = new Learning(this.#parts, this.campaign, onLeft, vote);
     this.#role = role;
     this.campaign.role = role;
@@ -352,7 +353,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
 
   #lead(onLeft: (reason: string) => void): void {
     this.#server.log('info', 'QuorumPeer', 'LEADING');
-    this.#tellElection('LEADING');
+    this.#logElection('LEADING');
     const role = new Leading(this.#parts, this.campaign, onLeft);
     this.#role = role;
     this.campaign.role = role;
@@ -366,7 +367,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.#parts.quorumListener.admit(role.leader);
   }
 
-  #tellElection(what: string): void {
+  #logElection(what: string): void {
     const tookMs = Math.max(0, Math.round(this.#server.stats.electionTimeMs.last));
     this.#server.log('info', 'QuorumPeer', `${what} - LEADER ELECTION TOOK - ${tookMs} MS`);
   }
@@ -392,9 +393,10 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
       role.end();
       role.leader.stop(reason);
       this.#reloadAfterSettling = false;
-      const { disk } = this.#server;
+      const { storage } = this.#server;
       // Any later quorum that includes us begins an epoch that the other member can follow.
-      if (role.outgrownByEpoch > disk.acceptedEpoch) disk.storeAcceptedEpoch(role.outgrownByEpoch);
+      if (role.outgrownByEpoch > storage.acceptedEpoch)
+        storage.storeAcceptedEpoch(role.outgrownByEpoch);
     } else {
       role.learner.stop(reason);
       role.abandon(reason);
@@ -408,8 +410,8 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     const isKept =
       this.#mayKeepClients(role) &&
       (order === null
-        ? clients.kept.isKeeping
-        : clients.kept.keep(role.upstream, order.unanswered, isHandedOver));
+        ? clients.paused.isBetweenRoles
+        : clients.paused.keep(role.upstream, order.unanswered, isHandedOver));
     if (!isKept) clients.closeAll(reason, isGraceful);
     if (appointment?.leaderSid === this.sid) this.#parts.quorumListener.open();
     if (hasServed && !this.#stopping) clients.awaitRole(now + CONNECT_WAIT_MS);
@@ -418,7 +420,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
       this.#reload();
     } else if (role.divergence !== null) {
       this.#reloadAfterSettling = true;
-      this.#settleToken = this.#server.disk.condemn(role.divergence);
+      this.#settleToken = this.#server.storage.condemn(role.divergence);
     } else if (!this.#isTruncating) {
       this.#settle();
     }
@@ -439,21 +441,21 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   }
 
   #settle(): void {
-    this.#settleToken = this.#server.disk.settle();
+    this.#settleToken = this.#server.storage.settle();
   }
 
   /** The log is on disk: brings memory up to date with it, then allows voting. */
   #onSettled(): void {
     this.#settleToken = 0;
-    const { disk } = this.#server;
+    const { storage } = this.#server;
     if (this.#reloadAfterSettling) {
       this.#reload();
       return;
     }
     this.#parts.tail.applyForVote();
     // Vote with the epoch of the last logged transaction, as after a restart (`settleEpochs`).
-    const epoch = epochOf(disk.lastLoggedZxid);
-    if (epoch > disk.currentEpoch) this.#settleToken = disk.storeCurrentEpoch(epoch);
+    const epoch = epochOf(storage.lastLoggedZxid);
+    if (epoch > storage.currentEpoch) this.#settleToken = storage.storeCurrentEpoch(epoch);
     else this.#lookSoon();
   }
 }

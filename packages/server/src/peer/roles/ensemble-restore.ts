@@ -152,15 +152,15 @@ export class EnsembleRestore {
     const attempt = this.#attempt;
     if (attempt?.stage !== 'switching') return false;
     const { server, reconfiguration, membership } = this.#parts;
-    const { disk } = server;
+    const { storage } = server;
     attempt.stage = 'rising';
     if (reconfiguration.appointment?.leaderSid !== membership.sid) return false;
-    if (disk.acceptedEpoch !== attempt.epoch || disk.damage !== null) return false;
+    if (storage.acceptedEpoch !== attempt.epoch || storage.damage !== null) return false;
     // The ID is stored first, so that no learner takes the restored data for its own history and
     // deletes its files. No other voter has written the new history, so none can have lost it.
     attempt.stage = 'naming';
     attempt.historyId = recoveredHistoryId(server.wallMs(), membership.sid);
-    attempt.token = disk.storeCurrentEpoch(attempt.epoch, attempt.historyId, []);
+    attempt.token = storage.storeCurrentEpoch(attempt.epoch, attempt.historyId, []);
     return true;
   }
 
@@ -188,7 +188,7 @@ export class EnsembleRestore {
   }
 
   #objectionTo({ load, zxid, sizeBytes }: RestoreUpload): string | null {
-    const { disk, overload } = this.#parts.server;
+    const { storage, overload } = this.#parts.server;
     const { learning, serving } = this.#owner;
     if (!serving) return 'this server has no leader';
     if (learning !== null && learning.leaderVersion < Since.RESTORE) {
@@ -197,7 +197,7 @@ export class EnsembleRestore {
     // Any member that still has data would win against such a history (ADR 25).
     if (!load.hasClientWrites) return `no client has written to it. ${OFFLINE}`;
     // If the restore failed after raising its epoch that far, no leader would admit this member.
-    const epochMax = Math.min(disk.acceptedEpoch + EPOCH_JUMP_MAX, EPOCH_MAX) - EPOCH_LEAP;
+    const epochMax = Math.min(storage.acceptedEpoch + EPOCH_JUMP_MAX, EPOCH_MAX) - EPOCH_LEAP;
     if (epochMinOf(zxid) > epochMax) return `its epoch ${epochOf(zxid)} is too high. ${OFFLINE}`;
     return overload.disk.whyNoSnapshot(sizeBytes, 'repair');
   }
@@ -253,8 +253,8 @@ export class EnsembleRestore {
 
   #install(attempt: Attempt): void {
     const { server, membership, clients } = this.#parts;
-    const { state, disk, committedLog, config } = server;
-    const zxid = Math.max(disk.lastLoggedZxid, makeZxid(attempt.epoch, 0)) + 1;
+    const { state, storage, committedLog, config } = server;
+    const zxid = Math.max(storage.lastLoggedZxid, makeZxid(attempt.epoch, 0)) + 1;
     const from = `0x${zxidToHex(attempt.upload.zxid)}`;
     this.#log(`Replacing the ensemble's data with the snapshot of zxid ${from}`);
     attempt.upload.load.install(zxid);
@@ -270,7 +270,7 @@ export class EnsembleRestore {
     committedLog.clear();
     const digest = config.digestEnabled ? state.digest() : null;
     attempt.stage = 'installing';
-    attempt.token = disk.installSnapshot(state.openStream(), zxid, digest, 'kept');
+    attempt.token = storage.installSnapshot(state.openStream(), zxid, digest, 'kept');
   }
 
   /** Waits for the learners too, so that clients can connect to any member after the response. */
@@ -280,7 +280,7 @@ export class EnsembleRestore {
       if (isLate) this.#fail('no leader is established. Check the data once the ensemble serves');
       return;
     }
-    if (this.#parts.server.disk.historyId !== historyId) {
+    if (this.#parts.server.storage.historyId !== historyId) {
       this.#fail(`the other members elected a leader without it. ${AGAIN}`);
       return;
     }

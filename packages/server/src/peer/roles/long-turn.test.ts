@@ -16,12 +16,12 @@ import { MemberFixture } from '../member-fixture.test-kit.ts';
 
 const DETECTION_MS = 1500;
 
-/** The patience that each PING since the last call has asked for. */
+/** The detection time that each PING since the last call has asked for. */
 function patiences(link: FixtureLink): (number | undefined)[] {
   const pings = link.packets().filter(({ type }) => type === PacketType.PING);
   return pings.map(({ data, ...packet }) => {
     const buffer = data ?? new Uint8Array(0);
-    return decodeBeat({ ...packet, buffer, start: 0, end: buffer.length })?.patienceMs;
+    return decodeBeat({ ...packet, buffer, start: 0, end: buffer.length })?.suspectAfterMs;
   });
 }
 

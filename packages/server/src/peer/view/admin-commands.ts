@@ -285,7 +285,7 @@ function sizes({ count, last, min, max }: Summary): Members {
 function votingView({ ensemble }: AdminView): Members {
   const voters = (ensemble?.members ?? []).filter(({ role }) => role === 'participant');
   const rows = voters.map((member): Entry => {
-    const { quorum, election, client } = placesOf(member);
+    const { quorum, election, client } = portsOf(member);
     const view = {
       server_addresses: quorum.map(formatHostPort),
       election_addresses: election.map(formatHostPort),
@@ -301,7 +301,7 @@ function zabState(view: AdminView): Members {
   const { ensemble, config, zxid, phase } = view;
   const member = ensemble?.members.find(({ sid }) => sid === config.sid);
   if (member === undefined || !view.serving) return { voting: false, zabstate: '' };
-  const { quorum, election, client } = placesOf(member);
+  const { quorum, election, client } = portsOf(member);
   return {
     myid: config.sid,
     is_leader: view.leaderSid === config.sid,
@@ -316,7 +316,7 @@ function zabState(view: AdminView): Members {
   };
 }
 
-function placesOf({ addresses, client }: Member) {
+function portsOf({ addresses, client }: Member) {
   return {
     quorum: addresses.map(({ host, quorumPort }) => ({ host, port: quorumPort })),
     election: addresses.map(({ host, electionPort }) => ({ host, port: electionPort })),

@@ -7,7 +7,7 @@ import { zxidToHex } from '@zabra/protocol';
 import { listAside } from '../../log/set-aside.ts';
 import type { ServerContext } from '../context/server-context.ts';
 
-type Server = Pick<ServerContext, 'config' | 'disk' | 'nowMs' | 'reader' | 'state' | 'stats'>;
+type Server = Pick<ServerContext, 'config' | 'storage' | 'nowMs' | 'reader' | 'state' | 'stats'>;
 
 /** Without autopurge the directories are large, so they are not listed for each request. */
 const LISTING_MS = 60_000;
@@ -22,7 +22,7 @@ export class IntegrityView {
 
   /** Why the history on disk is unusable; null if it is usable. */
   get damage(): string | null {
-    return this.#server.disk.damage?.reason ?? null;
+    return this.#server.storage.damage?.reason ?? null;
   }
 
   /** Why the data may differ from the other members'; null if there is no sign of divergence. */
@@ -36,22 +36,22 @@ export class IntegrityView {
 
   /** The history is unusable, or the scrub has found damage that is not repaired yet. */
   get isDamaged(): boolean {
-    return this.damage !== null || this.#server.disk.hasDamagedFiles;
+    return this.damage !== null || this.#server.storage.hasDamagedFiles;
   }
 
   /** The last snapshot that was due could not be written. */
   get isSnapshotFailing(): boolean {
-    const { disk, stats } = this.#server;
-    return disk.failedSnapshotCount > 0 || stats.isSnapshotPostponed;
+    const { storage, stats } = this.#server;
+    return storage.failedSnapshotCount > 0 || stats.isSnapshotPostponed;
   }
 
   get repairCount(): number {
-    const { disk } = this.#server;
-    return disk.repairCount + disk.scrubStats.repairCount;
+    const { storage } = this.#server;
+    return storage.repairCount + storage.scrubStats.repairCount;
   }
 
-  get scrub(): ServerContext['disk']['scrubStats'] {
-    return this.#server.disk.scrubStats;
+  get scrub(): ServerContext['storage']['scrubStats'] {
+    return this.#server.storage.scrubStats;
   }
 
   get isScrubOn(): boolean {

@@ -67,7 +67,7 @@ export class PeerView implements AdminView, MetricView {
   }
 
   status(): PeerStatus {
-    const { config, disk, state, stats } = this.server;
+    const { config, storage, state, stats } = this.server;
     const recovered = stats.dbInitTimeMs.count > 0;
     const digest = state.digest();
     const member = this.#member;
@@ -78,7 +78,7 @@ export class PeerView implements AdminView, MetricView {
       phase: this.server.loader.isLoading ? 'recovery' : (member?.phase ?? 'broadcast'),
       serving: this.serving,
       isInSync: this.serving && this.#isLeaderHeard,
-      keepsClients: this.#clients.kept.isInTransfer,
+      keepsClients: this.#clients.paused.isInTransfer,
       readOnly: this.isReadOnly,
       recovered,
       configVersion: member?.membership.committed.version ?? 0,
@@ -86,11 +86,11 @@ export class PeerView implements AdminView, MetricView {
       hasHighestSid: members.every(({ sid, role }) => role !== 'participant' || sid <= config.sid),
       leaderSid: this.leaderSid,
       unreachable: member?.campaign.mesh.unreachable() ?? [],
-      currentEpoch: recovered ? disk.currentEpoch : -1,
-      acceptedEpoch: recovered ? disk.acceptedEpoch : -1,
+      currentEpoch: recovered ? storage.currentEpoch : -1,
+      acceptedEpoch: recovered ? storage.acceptedEpoch : -1,
       lastProcessedZxid: state.lastProcessedZxid,
-      lastLoggedZxid: recovered ? disk.lastLoggedZxid : 0,
-      syncedZxid: recovered ? disk.syncedZxid : 0,
+      lastLoggedZxid: recovered ? storage.lastLoggedZxid : 0,
+      syncedZxid: recovered ? storage.syncedZxid : 0,
       digest: int64Hex(digest.hi | 0, digest.lo | 0),
       digestMismatchCount: state.digestMismatchCount,
       damage: this.integrity.damage,
@@ -248,11 +248,11 @@ export class PeerView implements AdminView, MetricView {
   }
 
   get epoch(): number {
-    return this.#member?.leading?.leader.epoch ?? this.server.disk.currentEpoch;
+    return this.#member?.leading?.leader.epoch ?? this.server.storage.currentEpoch;
   }
 
   get replicationBytes(): number {
-    const { committedLog, disk } = this.server;
+    const { committedLog, storage } = this.server;
     const role = this.#member?.leading?.leader ?? this.#member?.learning?.observers?.master;
     const queued = [...(role?.handlers.values() ?? [])].map(({ queuedBytes }) => queuedBytes);
     const backlog = (
@@ -260,7 +260,7 @@ export class PeerView implements AdminView, MetricView {
     )?.backlog;
     // Both hold the newest commits, in the same memory.
     const recentBytes = Math.max(committedLog.bytesFrom(0), backlog?.committedBytes ?? 0);
-    return queued.reduce((sum, bytes) => sum + bytes, recentBytes + disk.unsyncedBytes);
+    return queued.reduce((sum, bytes) => sum + bytes, recentBytes + storage.unsyncedBytes);
   }
 
   get overload(): ServerContext['overload'] {
@@ -297,7 +297,7 @@ export class PeerView implements AdminView, MetricView {
   }
 
   get snapshotZxid(): number {
-    return this.server.disk.snapshotZxid;
+    return this.server.storage.snapshotZxid;
   }
 
   *observerHandlers(): Generator<LearnerHandler> {

@@ -54,7 +54,7 @@ export class RecentTiming {
 
   /** Called at the end of each turn. */
   tick(isServing: boolean): void {
-    const { stats, clock, pace, ready, disk, state } = this.#server;
+    const { stats, clock, pace, ready, storage, state } = this.#server;
     const elapsedMs = clock.nowMs - this.#turnAtMs;
     const appliedCount = stats.commitCount - this.#commitCount;
     this.#turnAtMs = clock.nowMs;
@@ -66,9 +66,9 @@ export class RecentTiming {
     }
     const at = this.#positions;
     at.appliedZxid = state.lastProcessedZxid;
-    at.syncedZxid = disk.syncedZxid;
+    at.syncedZxid = storage.syncedZxid;
     at.submittedZxid = stats.submittedZxid;
-    at.loggedZxid = disk.lastLoggedZxid;
+    at.loggedZxid = storage.lastLoggedZxid;
     this.#stages.onTurn(elapsedMs, at);
     // Replies leave at the end of the turn, so each transaction waits for all of it.
     if (appliedCount > 0) this.#applyMs += appliedCount * ready.turnMs();

@@ -71,14 +71,14 @@ export function newMember(server: NewServer, models: readonly Member[]): Member 
 
 /** The members that have the newcomer's ID, or a port on the same host. */
 export function rivalsOf(newcomer: Member, config: EnsembleConfig): readonly Member[] {
-  const own = new Set(placesOf(newcomer));
+  const own = new Set(addressesOf(newcomer));
   const namesake = memberOf(config, newcomer.sid);
   return config.members.filter((member) => {
-    return member === namesake || placesOf(member).some((place) => own.has(place));
+    return member === namesake || addressesOf(member).some((place) => own.has(place));
   });
 }
 
-function placesOf(member: Member): readonly string[] {
+function addressesOf(member: Member): readonly string[] {
   const peers = member.addresses.flatMap(({ host, quorumPort, electionPort }) => [
     { host, port: quorumPort },
     { host, port: electionPort },

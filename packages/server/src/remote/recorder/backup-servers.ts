@@ -12,7 +12,7 @@ import type { ZooKeeperClient } from '@zabra/client';
 import { formatHostPort, isEveryHost } from '@zabra/protocol';
 import type { EnsembleConfig, Member } from '../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
-import { placeOfMember, placesOf, withoutWildcards } from '../members.ts';
+import { endpointOfMember, endpointsOf, withoutWildcards } from '../members.ts';
 import { openSession, type SessionFlags, withoutChroot, wordTlsOf } from '../session.ts';
 
 const SYNC_MS_MAX = 3000;
@@ -37,8 +37,8 @@ export class BackupServers {
   get address(): string {
     if (this.#fallback.length === 0) return this.#given;
     const isSecure = wordTlsOf(this.#flags) !== null;
-    const port = placesOf(this.#given)[0]?.port ?? 0;
-    const places = this.#fallback.map((member) => placeOfMember(member, isSecure, port));
+    const port = endpointsOf(this.#given)[0]?.port ?? 0;
+    const places = this.#fallback.map((member) => endpointOfMember(member, isSecure, port));
     // A wildcard in the observer's list would reach this machine.
     const usable = places.filter(({ host }) => !isEveryHost(host));
     return [...new Set(usable.map(formatHostPort))].join(',');

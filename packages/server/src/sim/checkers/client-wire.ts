@@ -8,7 +8,7 @@
 
 import { JuteReader, OpCode, readConnectResponse, Xid } from '@zabra/protocol';
 import { PROXY_XID } from '../../peer/api/proxy-frames.ts';
-import { DEAF, type Endpoint } from '../world/sim-net.ts';
+import { IGNORING_OWNER, type Endpoint } from '../world/sim-net.ts';
 import { sessionKey, type Txn } from './txn.ts';
 import { expectThat } from './violation.ts';
 
@@ -44,7 +44,7 @@ export class ClientLine {
 
   get isOpen(): boolean {
     const { owner } = this.endpoint;
-    return owner !== null && owner !== DEAF;
+    return owner !== null && owner !== IGNORING_OWNER;
   }
 
   /** Counts the frames that these bytes complete. */

@@ -81,7 +81,7 @@ export class Ledger {
   /** Session and cxid of every committed write. */
   readonly #met = new Set<string>();
   /** By session, the position of its last write that was not refused with SESSIONMOVED. */
-  readonly #lastPlaces = new Map<string, number>();
+  readonly #lastPositions = new Map<string, number>();
   /** By sid, the disks of servers whose last serving turn has not been examined. */
   readonly #lastTurns = new Map<number, DurableHistory>();
   /** The entries of `#committed` that precede the run. */
@@ -266,10 +266,10 @@ export class Ledger {
   /** A delayed request through a server that its session has left must be refused. */
   #expectOrder({ place }: IssuedRequest, { zxid, session, err }: Txn): void {
     if (err === ErrorCode.SESSIONMOVED || err === ErrorCode.SESSIONEXPIRED) return;
-    const last = this.#lastPlaces.get(session) ?? 0;
+    const last = this.#lastPositions.get(session) ?? 0;
     const where = () => `${zxidToHex(zxid)} is write ${place} of session ${session}, after ${last}`;
     expectThat(place > last, FIFO, where);
-    this.#lastPlaces.set(session, place);
+    this.#lastPositions.set(session, place);
   }
 }
 

@@ -5,14 +5,14 @@
 
 import { Prng } from '@zabra/protocol';
 import { failureOf } from '../checkers/violation.ts';
-import { Stage } from '../timing/stage.ts';
+import { TimingEnsemble } from '../timing/timing-ensemble.ts';
 import { drawTimingPlan } from '../timing/timing-plan.ts';
 import type { TimingResult } from '../timing/timing-run.ts';
 import { Trace, type TraceListener } from '../trace.ts';
 import { MAJORITIES } from '../world/hierarchy.ts';
 import { SimClock } from '../world/sim-clock.ts';
 import { PROXY_EPISODES } from './proxy-episodes.ts';
-import { ProxyStage } from './proxy-stage.ts';
+import { ProxyEnsemble } from './proxy-ensemble.ts';
 
 type Name = keyof typeof PROXY_EPISODES;
 
@@ -38,18 +38,18 @@ export function simulateProxy(seed: number, listener: TraceListener | null): Pro
   const plan = { ...drawn, net, hierarchy: MAJORITIES, commitLogCount: 500, hasIoThreads };
   const clock = new SimClock();
   const trace = new Trace(clock, listener);
-  const scene = new ProxyStage(new Stage(plan, prng, clock, trace));
+  const proxyFixture = new ProxyEnsemble(new TimingEnsemble(plan, prng, clock, trace));
   const counts = Object.fromEntries(DRAWN.map((name) => [name, 0])) as Record<Name, number>;
   const failure = failureOf(() => {
-    scene.open();
+    proxyFixture.open();
     for (let count = 0; count < EPISODE_COUNT; count++) {
       const name = prng.pick(DRAWN);
       counts[name]++;
-      scene.stage.note(name);
-      PROXY_EPISODES[name](scene);
+      proxyFixture.fixture.note(name);
+      PROXY_EPISODES[name](proxyFixture);
     }
   });
-  const { moves = 0, undoneMoves = 0 } = scene.proxy.machine?.status().counts ?? {};
-  const all = { ...counts, moves, undoneMoves, simulatedMs: scene.stage.nowMs };
+  const { moves = 0, undoneMoves = 0 } = proxyFixture.proxy.machine?.status().counts ?? {};
+  const all = { ...counts, moves, undoneMoves, simulatedMs: proxyFixture.fixture.nowMs };
   return { seed, failure, hash: trace.hash(), plan, counts: all };
 }

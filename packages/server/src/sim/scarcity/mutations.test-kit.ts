@@ -116,7 +116,7 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: 'A leader whose followers have given up returns to the election',
-    file: 'peer/leader/deserters.js',
+    file: 'peer/leader/departed-voters.js',
     find: 'this.#looking.add(sid)',
     replace: 'void 0',
     property: /^A healthy quorum is enough/,

@@ -8,17 +8,19 @@ import { NO_THROTTLE } from '../../peer/api/throttle-config.ts';
 import { drawTimingPlan } from '../timing/timing-plan.ts';
 import { MAJORITIES } from '../world/hierarchy.ts';
 import { HEALTHY_DISK, HEALTHY_NET, type Plan } from '../world/plan.ts';
-import { VICES, type ViceName } from './vices.ts';
+import { ABUSES, type AbuseName } from './client-abuses.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
 const LARGE_DISK_BYTES = 1024 * MIB;
 /** Regular snapshots then compete with the log for a small disk. */
 const SNAP_LOG_BYTES = 300 * KIB;
-/** They spend the reserves, and come on top of the other vices. */
-const LASTING_NAMES: readonly ViceName[] = ['containing', 'permitting'];
-const FLOOD_NAMES: readonly ViceName[] = ['rewriting', 'rewriting', 'filling', ...LASTING_NAMES];
-const VICE_NAMES = (Object.keys(VICES) as ViceName[]).filter((one) => !LASTING_NAMES.includes(one));
+/** They spend the reserves, and come on top of the other abuses. */
+const LASTING_NAMES: readonly AbuseName[] = ['containing', 'permitting'];
+const FLOOD_NAMES: readonly AbuseName[] = ['rewriting', 'rewriting', 'filling', ...LASTING_NAMES];
+const ABUSE_NAMES = (Object.keys(ABUSES) as AbuseName[]).filter(
+  (one) => !LASTING_NAMES.includes(one),
+);
 
 export interface Scarcity {
   readonly memoryBytes: number;
@@ -31,7 +33,7 @@ export interface Scarcity {
   /** How long the syncs of one member take during the flood; 0 if it is as fast as the others. */
   readonly slowSyncMs: number;
   readonly messageBytes: number;
-  readonly vices: readonly ViceName[];
+  readonly abuses: readonly AbuseName[];
   readonly floodMs: number;
 }
 
@@ -74,19 +76,19 @@ export function drawScarcityPlan(prng: Prng): [Plan, Scarcity] {
     ceilingBytes,
     diskBytes: ceilingBytes.map(() => diskBytes),
     messageBytes,
-    vices: Array.from({ length: 1 + prng.below(4) }, (): ViceName => prng.pick(VICE_NAMES)),
+    abuses: Array.from({ length: 1 + prng.below(4) }, (): AbuseName => prng.pick(ABUSE_NAMES)),
     floodMs: prng.pick([1500, 3000, 3000, 12_000]),
     slowSyncMs: voterCount > 1 ? prng.pick([0, 100]) : 0,
   };
-  if (prng.chance(1, 5)) scarcity.vices.push('containing');
+  if (prng.chance(1, 5)) scarcity.abuses.push('containing');
   const snapSizeLimitBytes = isDiskSmall && prng.chance(1, 2) ? SNAP_LOG_BYTES : 0;
-  if (prng.chance(1, 5)) scarcity.vices.push('permitting');
+  if (prng.chance(1, 5)) scarcity.abuses.push('permitting');
   // Less than two reserves, so that every disk is low before the first one is full.
   const otherBytesMax = isDiskSmall && prng.chance(1, 2) ? diskBytes / 12 : 1;
   const otherBytes = ceilingBytes.map(() => prng.below(Math.floor(otherBytesMax)));
   // Several floods of one kind have the most writes in flight when the fullest disk fills.
   const flood = prng.pick(FLOOD_NAMES);
-  if (otherBytesMax > 1 && prng.chance(1, 2)) scarcity.vices = Array(5).fill(flood);
+  if (otherBytesMax > 1 && prng.chance(1, 2)) scarcity.abuses = Array(5).fill(flood);
   const settings = { ...plan.settings, snapSizeLimitBytes };
   return [
     { ...plan, settings },

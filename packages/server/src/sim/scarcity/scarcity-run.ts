@@ -6,11 +6,11 @@
 
 import { Prng } from '@zabra/protocol';
 import { expectThat, type Failure, failureOf } from '../checkers/violation.ts';
-import { Stage } from '../timing/stage.ts';
+import { TimingEnsemble } from '../timing/timing-ensemble.ts';
 import { Trace, type TraceListener } from '../trace.ts';
 import type { Plan } from '../world/plan.ts';
 import { SimClock } from '../world/sim-clock.ts';
-import { Janitor } from './janitor.ts';
+import { CleanupOperator } from './cleanup-operator.ts';
 import { HEAP } from './messages.ts';
 import type { RawClient } from './raw-client.ts';
 import { Resources } from './resources.ts';
@@ -18,7 +18,7 @@ import { drawScarcityPlan, type Scarcity } from './scarcity-plan.ts';
 import { type SickMemberResult, simulateSickMember } from './sick-member-run.ts';
 import { Shortages } from './shortages.ts';
 import { drawSmallDiskPlan, SmallDisks } from './small-disks.ts';
-import { VICES } from './vices.ts';
+import { ABUSES } from './client-abuses.ts';
 
 const PAYS = 'A light client keeps its connection, whatever other clients do';
 const STABLE = 'Overload causes no election';
@@ -36,8 +36,8 @@ export interface ScarcityResult {
   readonly counts: Readonly<Record<string, number>>;
 }
 
-class Siege {
-  readonly #stage: Stage;
+class ScarcityRun {
+  readonly #fixture: TimingEnsemble;
   readonly #scarcity: Scarcity;
   readonly #resources: Resources;
   readonly #shortages: Shortages;
@@ -52,14 +52,14 @@ class Siege {
   #isOver = false;
   #pathCount = 0;
 
-  constructor(stage: Stage, scarcity: Scarcity) {
-    this.#stage = stage;
+  constructor(fixture: TimingEnsemble, scarcity: Scarcity) {
+    this.#fixture = fixture;
     this.#scarcity = scarcity;
-    const resources = new Resources(stage.clock, scarcity);
-    const shortages = new Shortages(stage, scarcity, resources);
+    const resources = new Resources(fixture.clock, scarcity);
+    const shortages = new Shortages(fixture, scarcity, resources);
     this.#resources = resources;
     this.#shortages = shortages;
-    stage.ensemble.listener = {
+    fixture.ensemble.listener = {
       onStarted: (server) => resources.onStarted(server),
       onTurnEnd: (server) => {
         resources.onTurnEnd(server);
@@ -82,85 +82,85 @@ class Siege {
   }
 
   run(): void {
-    const stage = this.#stage;
+    const fixture = this.#fixture;
     const { messageBytes, floodMs, slowSyncMs } = this.#scarcity;
-    stage.openForResidents();
-    const janitor = new Janitor(stage, stage.prng.pick(stage.sids), this.#shortages);
+    fixture.openForResidents();
+    const janitor = new CleanupOperator(fixture, fixture.prng.pick(fixture.sids), this.#shortages);
     janitor.prepare(messageBytes - REQUEST_BYTES);
-    const epoch = stage.status(stage.leaderSid)?.currentEpoch;
-    this.#unleash();
-    const { disk, pace, voterCount } = stage.plan;
-    const slow = stage.server(stage.prng.below(voterCount) + 1);
+    const epoch = fixture.status(fixture.leaderSid)?.currentEpoch;
+    this.#startAbuses();
+    const { disk, pace, voterCount } = fixture.plan;
+    const slow = fixture.server(fixture.prng.below(voterCount) + 1);
     const syncUs = slowSyncMs * 1000;
     if (syncUs > 0) this.#slowSid = slow.sid;
     if (syncUs > 0) slow.setHealth({ ...disk, syncUsMin: syncUs, syncUsMax: syncUs }, pace);
-    stage.run(floodMs);
+    fixture.run(floodMs);
     slow.setHealth(disk, pace);
     this.#isOver = true;
     janitor.visit();
     const kept = janitor.list().filter((path) => this.#refused.has(path));
     expectThat(kept.length === 0, UNCHANGED, () => `"${kept[0]}" exists`);
-    const epochs = stage.ensemble.statuses().map(({ currentEpoch }) => currentEpoch);
+    const epochs = fixture.ensemble.statuses().map(({ currentEpoch }) => currentEpoch);
     const isStable = this.#isTransferred || Math.max(...epochs) <= (epoch ?? 0);
-    expectThat(isStable, STABLE, () => stage.describe());
-    for (const { id, sid, disconnectCount } of stage.residents) {
+    expectThat(isStable, STABLE, () => fixture.describe());
+    for (const { id, sid, disconnectCount } of fixture.pinnedClients) {
       const isExcused = this.#stalled.has(sid) || this.#behind.has(sid);
       expectThat(disconnectCount === 0 || isExcused, PAYS, `client ${id}`);
     }
-    if (this.#isLogKept && voterCount > 1) {
-      this.#resources.checkRejoining(stage.ensemble.servers.slice(0, voterCount));
+    if (this.#isLogUnpurged && voterCount > 1) {
+      this.#resources.checkRejoining(fixture.ensemble.servers.slice(0, voterCount));
     }
-    if (this.#isLogKept)
-      for (const sid of this.#stalled) this.#resources.enlarge(stage.server(sid));
-    if (stage.prng.chance(1, 2)) this.#restart();
+    if (this.#isLogUnpurged)
+      for (const sid of this.#stalled) this.#resources.enlarge(fixture.server(sid));
+    if (fixture.prng.chance(1, 2)) this.#restart();
     janitor.deleteAll();
     for (const client of this.#crowd) client.hangUp();
-    if (!this.#isLogKept) janitor.grow(messageBytes / 4);
+    if (!this.#isLogUnpurged) janitor.grow(messageBytes / 4);
   }
 
   /** Without autopurge, only the operator frees a small disk. */
-  get #isLogKept(): boolean {
+  get #isLogUnpurged(): boolean {
     const { diskBytes, memoryBytes } = this.#scarcity;
-    return this.#stage.plan.autopurgeIntervalMs === 0 && Math.min(...diskBytes) < memoryBytes;
+    return this.#fixture.plan.autopurgeIntervalMs === 0 && Math.min(...diskBytes) < memoryBytes;
   }
 
-  #unleash(): void {
-    const { clock, net, prng, sids } = this.#stage;
-    const { vices, memoryBytes, messageBytes, floodMs } = this.#scarcity;
+  #startAbuses(): void {
+    const { clock, net, prng, sids } = this.#fixture;
+    const { abuses, memoryBytes, messageBytes, floodMs } = this.#scarcity;
     const favouriteSid = prng.pick(sids);
-    for (const name of vices) {
+    for (const name of abuses) {
       const sid = prng.chance(2, 3) ? favouriteSid : prng.pick(sids);
-      const den = {
+      const context = {
         clock,
         net,
         prng,
         sid,
         refused: this.#refused,
         crowd: this.#crowd,
-        appetiteBytes: memoryBytes * prng.pick([0.2, 0.2, 0.2, 0.3, 0.3, 1.3]),
+        demandBytes: memoryBytes * prng.pick([0.2, 0.2, 0.2, 0.3, 0.3, 1.3]),
         largeBytes: messageBytes - REQUEST_BYTES,
         isOver: () => this.#isOver,
         observer: this.#shortages,
         newPath: (length: number) => `${HEAP}/${this.#pathCount++}-`.padEnd(length, 'n'),
       };
-      clock.after(prng.below(floodMs * 300), () => VICES[name](den));
+      clock.after(prng.below(floodMs * 300), () => ABUSES[name](context));
     }
   }
 
   /** A member that misses some locks may need a snapshot from the leader. */
   #restart(): void {
-    const stage = this.#stage;
-    const sid = stage.prng.pick(stage.sids);
-    stage.server(sid).kill();
-    stage.run(stage.prng.pick([50, 1500]));
-    const { voterCount } = stage.plan;
-    const others = stage.ensemble.servers.slice(0, voterCount).filter((one) => one.sid !== sid);
+    const fixture = this.#fixture;
+    const sid = fixture.prng.pick(fixture.sids);
+    fixture.server(sid).kill();
+    fixture.run(fixture.prng.pick([50, 1500]));
+    const { voterCount } = fixture.plan;
+    const others = fixture.ensemble.servers.slice(0, voterCount).filter((one) => one.sid !== sid);
     // The fullest disk has refused nothing while the quorum could do without it.
     if (voterCount > 1 && others.every((one) => this.#resources.takesLocks(one))) {
-      const janitor = new Janitor(stage, (sid % voterCount) + 1, this.#shortages);
+      const janitor = new CleanupOperator(fixture, (sid % voterCount) + 1, this.#shortages);
       for (let count = 0; count < MISSED_COUNT; count++) janitor.lock();
     }
-    stage.recover(0);
+    fixture.recover(0);
   }
 }
 
@@ -169,21 +169,23 @@ export function simulateScarcity(
   seed: number,
   listener: TraceListener | null,
 ): ScarcityResult | SickMemberResult {
-  return seed % 4 === 3 ? simulateSickMember(seed, listener) : simulateSiege(seed, listener);
+  return seed % 4 === 3 ? simulateSickMember(seed, listener) : simulateFloods(seed, listener);
 }
 
-export function simulateSiege(seed: number, listener: TraceListener | null): ScarcityResult {
+export function simulateFloods(seed: number, listener: TraceListener | null): ScarcityResult {
   const prng = new Prng(seed);
   const isSteady = seed % 8 === 1;
   const [plan, scarcity] = (isSteady ? drawSmallDiskPlan : drawScarcityPlan)(prng.fork());
   const clock = new SimClock();
   const trace = new Trace(clock, listener);
-  const stage = new Stage(plan, prng, clock, trace);
-  const failure = failureOf(() => new (isSteady ? SmallDisks : Siege)(stage, scarcity).run());
-  const { ensemble } = stage;
+  const fixture = new TimingEnsemble(plan, prng, clock, trace);
+  const failure = failureOf(() =>
+    new (isSteady ? SmallDisks : ScarcityRun)(fixture, scarcity).run(),
+  );
+  const { ensemble } = fixture;
   const counts = {
     ...ensemble.totals(['zabra_refused_writes', 'zabra_refused_watches', 'zabra_evicted_clients']),
-    simulatedMs: stage.nowMs,
+    simulatedMs: fixture.nowMs,
   };
   return { seed, failure, hash: trace.hash(), plan: { ...plan, ...scarcity }, counts };
 }

@@ -11,7 +11,7 @@ import type { Peer } from '../../peer/peer.ts';
 import { hasQuorumOfAll } from '../../zab/quorum-verifier.ts';
 import { expectThat } from '../checkers/violation.ts';
 import type { SimServer } from '../sim-server.ts';
-import type { Stage } from '../timing/stage.ts';
+import type { TimingEnsemble } from '../timing/timing-ensemble.ts';
 import type { RequestObserver } from './raw-client.ts';
 import { RESERVE_PART, type Resources } from './resources.ts';
 import type { Scarcity } from './scarcity-plan.ts';
@@ -21,7 +21,7 @@ const GRACE_MS = 1000;
 /** A write in flight may take this many times its size: in the log, in a snapshot, in blocks. */
 const WEIGHT = 3;
 const REQUEST_BYTES = 400;
-/** For the writes of the residents, which are not observed. */
+/** For the writes of the pinned clients, which are not observed. */
 const RESIDENT_BYTES = 8192;
 /** What must be free, by the manual, before memory is no longer full. */
 const MEMORY_MARGIN_PART = 1 / 64;
@@ -32,7 +32,7 @@ const REPORT_MS = 100;
 const SAMPLE_US = 50_000;
 
 export class Shortages implements RequestObserver {
-  readonly #stage: Stage;
+  readonly #fixture: TimingEnsemble;
   readonly #scarcity: Scarcity;
   readonly #resources: Resources;
   #inFlightBytes = RESIDENT_BYTES;
@@ -47,8 +47,8 @@ export class Shortages implements RequestObserver {
   readonly #readings = new Map<number, { atMs: number; freeBytes: number }[]>();
   #leaderSids: readonly number[] = [];
 
-  constructor(stage: Stage, scarcity: Scarcity, resources: Resources) {
-    this.#stage = stage;
+  constructor(fixture: TimingEnsemble, scarcity: Scarcity, resources: Resources) {
+    this.#fixture = fixture;
     this.#scarcity = scarcity;
     this.#resources = resources;
     this.#sampleRegularly();
@@ -56,13 +56,13 @@ export class Shortages implements RequestObserver {
 
   #sampleRegularly(): void {
     this.#sample();
-    this.#stage.clock.after(SAMPLE_US, () => this.#sampleRegularly());
+    this.#fixture.clock.after(SAMPLE_US, () => this.#sampleRegularly());
   }
 
   #sample(): void {
-    const stage = this.#stage;
-    const { nowMs, sids } = stage;
-    const statuses = sids.map((sid) => ({ sid, status: stage.status(sid) }));
+    const fixture = this.#fixture;
+    const { nowMs, sids } = fixture;
+    const statuses = sids.map((sid) => ({ sid, status: fixture.status(sid) }));
     for (const { sid, status } of statuses) {
       if (status?.serving === true) this.#servedMs.set(sid, nowMs);
       const isAway = nowMs - (this.#servedMs.get(sid) ?? 0) >= ABSENT_MS;
@@ -71,7 +71,7 @@ export class Shortages implements RequestObserver {
     const zxid = Math.max(...statuses.map(({ status }) => status?.lastProcessedZxid ?? 0));
     for (const sid of this.#lagging) {
       this.#absentMs.set(sid, nowMs);
-      if (stage.status(sid)?.lastProcessedZxid === zxid) this.#lagging.delete(sid);
+      if (fixture.status(sid)?.lastProcessedZxid === zxid) this.#lagging.delete(sid);
     }
     const leaders = statuses.filter(({ sid, status }) => status?.leaderSid === sid);
     this.#leaderSids = leaders.map(({ sid }) => sid);
@@ -81,11 +81,11 @@ export class Shortages implements RequestObserver {
   onEvent(sid: number, message: string): void {
     const lagging = /^Server (\d+) lags by/.exec(message)?.[1];
     if (lagging !== undefined) this.#lagging.add(Number(lagging));
-    if (message === 'Stopping') this.#absentMs.set(sid, this.#stage.nowMs);
+    if (message === 'Stopping') this.#absentMs.set(sid, this.#fixture.nowMs);
   }
 
   onTurnEnd(server: SimServer<Peer>): void {
-    const { nowMs, plan } = this.#stage;
+    const { nowMs, plan } = this.#fixture;
     const { sid, disk } = server;
     if (sid > plan.voterCount) return;
     const peer = server.machine as Peer;
@@ -109,7 +109,7 @@ export class Shortages implements RequestObserver {
 
   /** The lowest free space that the system may not have corrected in a report yet. */
   #lowestOf(sid: number, freeBytes: number): number {
-    const { nowMs } = this.#stage;
+    const { nowMs } = this.#fixture;
     const recent = (this.#readings.get(sid) ?? []).filter(
       (one) => one.atMs > nowMs - REPORT_MS && one.freeBytes < freeBytes,
     );
@@ -118,7 +118,7 @@ export class Shortages implements RequestObserver {
   }
 
   onRequest(bytes: number): (code: number) => void {
-    const sinceMs = this.#stage.nowMs - GRACE_MS;
+    const sinceMs = this.#fixture.nowMs - GRACE_MS;
     this.#inFlightBytes += bytes + REQUEST_BYTES;
     return (code) => {
       if (code === ErrorCode.SYSTEMERROR) this.#onRefused(sinceMs);
@@ -129,7 +129,7 @@ export class Shortages implements RequestObserver {
   #onRefused(sinceMs: number): void {
     if (this.#fatalMs >= sinceMs) return;
     this.#sample();
-    const { sids, verifier, plan } = this.#stage;
+    const { sids, verifier, plan } = this.#fixture;
     const was = (times: Map<number, number>, sid: number): boolean =>
       (times.get(sid) ?? Number.NEGATIVE_INFINITY) >= sinceMs;
     const full = sids.filter((sid) => was(this.#fullMs, sid));

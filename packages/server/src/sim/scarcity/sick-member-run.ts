@@ -9,12 +9,12 @@ import { ErrorCode, errorName, Prng } from '@zabra/protocol';
 import type { DiskRequest } from '../../log/disk.ts';
 import { capacityOf } from '../../peer/overload/budget.ts';
 import { expectThat, type Failure, failureOf } from '../checkers/violation.ts';
-import { Stage } from '../timing/stage.ts';
+import { TimingEnsemble } from '../timing/timing-ensemble.ts';
 import { Trace, type TraceListener } from '../trace.ts';
 import { hostOf } from '../world/member-config.ts';
 import type { Plan } from '../world/plan.ts';
 import { SimClock } from '../world/sim-clock.ts';
-import { Janitor } from './janitor.ts';
+import { CleanupOperator } from './cleanup-operator.ts';
 import { LARGE, setData } from './messages.ts';
 import { RawClient } from './raw-client.ts';
 import { drawSickPlan, type Sickness } from './sick-member-plan.ts';
@@ -61,10 +61,10 @@ export interface SickMemberResult {
   readonly counts: Readonly<Record<string, number>>;
 }
 
-class Ward {
+class SickMemberRun {
   /** How often a learner began to be fed from the log files. */
   feedCount = 0;
-  readonly #stage: Stage;
+  readonly #fixture: TimingEnsemble;
   readonly #sickness: Sickness;
   /** By sid, the size of the last write to the log. */
   readonly #logWriteBytes = new Map<number, number>();
@@ -73,11 +73,11 @@ class Ward {
   #pendingCount = 0;
   #isOver = false;
 
-  constructor(stage: Stage, sickness: Sickness) {
-    this.#stage = stage;
+  constructor(fixture: TimingEnsemble, sickness: Sickness) {
+    this.#fixture = fixture;
     this.#sickness = sickness;
     const limit = { limitBytes: sickness.memoryBytes, source: 'the plan' };
-    stage.ensemble.listener = {
+    fixture.ensemble.listener = {
       onStarted: ({ machine }) => machine?.onMemoryLimit(limit),
       onSubmitted: ({ sid }, request) => this.#onSubmitted(sid, request),
       onTurnEnd: ({ sid }) => this.#checkMemory(sid),
@@ -88,50 +88,50 @@ class Ward {
   }
 
   run(): void {
-    const stage = this.#stage;
+    const fixture = this.#fixture;
     const { role, kind, sickMs, messageBytes } = this.#sickness;
-    stage.openForResidents();
-    new Janitor(stage, 1).prepare(messageBytes - REQUEST_BYTES);
+    fixture.openForResidents();
+    new CleanupOperator(fixture, 1).prepare(messageBytes - REQUEST_BYTES);
     const sick = this.#choose();
     // An observer depends on the follower that it is connected to.
     const isHealthy = (sid: number): boolean =>
-      sid !== sick && (sid <= stage.plan.voterCount || !stage.plan.hasObserverMasters);
-    const healthy = stage.sids.filter(isHealthy);
-    const idle = new RawClient(stage, HOST, sick);
+      sid !== sick && (sid <= fixture.plan.voterCount || !fixture.plan.hasObserverMasters);
+    const healthy = fixture.sids.filter(isHealthy);
+    const idle = new RawClient(fixture, HOST, sick);
     for (const sid of healthy) this.#startWriter(sid, healthy.length * WRITE_EVERY_MS);
-    stage.run(healthy.length * WRITE_EVERY_MS);
+    fixture.run(healthy.length * WRITE_EVERY_MS);
     const usualRate = this.#rateDuring(HEALTHY_MS);
-    stage.note(`server ${sick}, the ${role}, has a ${kind}`);
-    this.#infect(sick);
+    fixture.note(`server ${sick}, the ${role}, has a ${kind}`);
+    this.#injectSickness(sick);
     const rate = this.#rateDuring(sickMs);
     if (role === 'leader') this.#expectReplaced(sick, healthy[0] as number);
     else {
       const describe = () => `${rate} writes a second instead of ${usualRate}`;
       expectThat(rate >= usualRate * RATE_PART_MIN, ENOUGH, describe);
     }
-    stage.server(sick).setHealth(stage.plan.disk, stage.plan.pace);
-    stage.net.heal();
-    stage.run(HEALTHY_MS);
+    fixture.server(sick).setHealth(fixture.plan.disk, fixture.plan.pace);
+    fixture.net.heal();
+    fixture.run(HEALTHY_MS);
     this.#isOver = true;
     this.#expectCaughtUp();
-    for (const { id, sid, disconnectCount } of stage.residents) {
+    for (const { id, sid, disconnectCount } of fixture.pinnedClients) {
       expectThat(disconnectCount === 0 || !isHealthy(sid), ENOUGH, `client ${id} was disconnected`);
     }
-    const isStuck = kind === 'frozen disk' && sickMs > stage.syncLimitMs;
+    const isStuck = kind === 'frozen disk' && sickMs > fixture.syncLimitMs;
     expectThat(!idle.isClosed || role === 'leader' || isStuck, STAYS, `server ${sick}, ${kind}`);
   }
 
   #choose(): number {
-    const { leaderSid, plan, prng, sids } = this.#stage;
+    const { leaderSid, plan, prng, sids } = this.#fixture;
     const { role } = this.#sickness;
     if (role !== 'follower') return role === 'leader' ? leaderSid : plan.voterCount + 1;
     return prng.pick(sids.filter((sid) => sid !== leaderSid && sid <= plan.voterCount));
   }
 
-  #infect(sid: number): void {
-    const { net, plan, sids } = this.#stage;
+  #injectSickness(sid: number): void {
+    const { net, plan, sids } = this.#fixture;
     const { kind, sickMs, syncMs, bytesPerSecond, turnMs } = this.#sickness;
-    const server = this.#stage.server(sid);
+    const server = this.#fixture.server(sid);
     if (kind === 'frozen disk') server.disk.freeze(sickMs * 1000);
     else if (kind === 'slow disk') {
       const syncUs = syncMs * 1000;
@@ -149,17 +149,17 @@ class Ward {
 
   /** Sends one large write at a time, and checks its reply. */
   #startWriter(sid: number, pauseMs: number): void {
-    const stage = this.#stage;
+    const fixture = this.#fixture;
     const { role, kind, messageBytes } = this.#sickness;
     const ofLeader = kind.endsWith('disk') ? LEADER_STALL_MS_MAX : SLOW_LEADER_STALL_MS_MAX;
     const stallMsMax = role === 'leader' ? ofLeader : STALL_MS_MAX;
-    const client = new RawClient(stage, HOST, sid);
+    const client = new RawClient(fixture, HOST, sid);
     const who = `a client of server ${sid}, while the ${role} has a ${kind},`;
     const write = (): void => {
       if (this.#isOver) return;
       let isAnswered = false;
       this.#pendingCount++;
-      stage.clock.after(stallMsMax * 1000, () => {
+      fixture.clock.after(stallMsMax * 1000, () => {
         expectThat(isAnswered, ENOUGH, `${who} has waited for ${stallMsMax} ms`);
       });
       client.ask(setData(LARGE, messageBytes - REQUEST_BYTES), (code) => {
@@ -167,17 +167,17 @@ class Ward {
         isAnswered = true;
         this.#pendingCount--;
         this.#writeCount++;
-        stage.clock.after(pauseMs * 1000, write);
+        fixture.clock.after(pauseMs * 1000, write);
       });
     };
-    client.onSession = () => stage.clock.after(stage.prng.below(pauseMs * 1000), write);
+    client.onSession = () => fixture.clock.after(fixture.prng.below(pauseMs * 1000), write);
     client.onEnded = () => expectThat(false, ENOUGH, `${who} is disconnected`);
   }
 
   /** Lets the time pass, and returns the writes per second. */
   #rateDuring(ms: number): number {
     const before = this.#writeCount;
-    this.#stage.run(ms);
+    this.#fixture.run(ms);
     return Math.round(((this.#writeCount - before) * 1000) / ms);
   }
 
@@ -187,19 +187,19 @@ class Ward {
       kind === 'frozen disk' ||
       (kind === 'slow disk' && syncMs >= HOPELESS_SYNC_MS) ||
       (kind === 'starved CPU' && turnMs >= HOPELESS_TURN_MS);
-    const isLeading = this.#stage.status(witness)?.leaderSid === sick;
+    const isLeading = this.#fixture.status(witness)?.leaderSid === sick;
     const isDue = isHopeless && sickMs >= REPLACED_MS_MAX;
     expectThat(!isDue || !isLeading, ENOUGH, `server ${sick} still leads, with a ${kind}`);
   }
 
   #expectCaughtUp(): void {
-    const stage = this.#stage;
+    const fixture = this.#fixture;
     const isLevel = (): boolean => {
-      const statuses = stage.ensemble.statuses();
+      const statuses = fixture.ensemble.statuses();
       const states = new Set(statuses.map((one) => `${one.lastLoggedZxid} ${one.digest}`));
       return this.#pendingCount === 0 && states.size === 1 && statuses.every((one) => one.serving);
     };
-    expectThat(stage.runUntil(isLevel, CATCH_UP_MS_MAX), CATCHES_UP, () => stage.describe());
+    expectThat(fixture.runUntil(isLevel, CATCH_UP_MS_MAX), CATCHES_UP, () => fixture.describe());
   }
 
   /** One write covers everything that has been waiting for the disk. */
@@ -212,12 +212,12 @@ class Ward {
   #checkMemory(sid: number): void {
     const { memoryBytes } = this.#sickness;
     let bytes = this.#logWriteBytes.get(sid) ?? 0;
-    for (const { lane, bytes: written, unsentBytes } of this.#stage.server(sid).openOutputs()) {
+    for (const { lane, bytes: written, unsentBytes } of this.#fixture.server(sid).openOutputs()) {
       if (lane === 'link') bytes += written.position + unsentBytes;
     }
     const bytesMax = memoryBytes * REPLICATION_PART + capacityOf(memoryBytes) * LOAN_PART;
     if (bytes <= bytesMax) return;
-    const joining = this.#stage.ensemble.statuses().filter(({ serving }) => !serving);
+    const joining = this.#fixture.ensemble.statuses().filter(({ serving }) => !serving);
     expectThat(
       bytes <= bytesMax + joining.length * JOINING_BYTES,
       BOUNDED,
@@ -231,9 +231,9 @@ export function simulateSickMember(seed: number, listener: TraceListener | null)
   const [plan, sickness] = drawSickPlan(prng.fork());
   const clock = new SimClock();
   const trace = new Trace(clock, listener);
-  const stage = new Stage(plan, prng, clock, trace);
-  const ward = new Ward(stage, sickness);
-  const failure = failureOf(() => ward.run());
-  const counts = { sickMembers: 1, logFeeds: ward.feedCount, simulatedMs: stage.nowMs };
+  const fixture = new TimingEnsemble(plan, prng, clock, trace);
+  const run = new SickMemberRun(fixture, sickness);
+  const failure = failureOf(() => run.run());
+  const counts = { sickMembers: 1, logFeeds: run.feedCount, simulatedMs: fixture.nowMs };
   return { seed, failure, hash: trace.hash(), plan: { ...plan, ...sickness }, counts };
 }

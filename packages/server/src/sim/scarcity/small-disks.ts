@@ -6,7 +6,7 @@
 
 import { ErrorCode, errorName, type Prng } from '@zabra/protocol';
 import { expectThat } from '../checkers/violation.ts';
-import type { Stage } from '../timing/stage.ts';
+import type { TimingEnsemble } from '../timing/timing-ensemble.ts';
 import type { Plan } from '../world/plan.ts';
 import * as m from './messages.ts';
 import { type Message, RawClient } from './raw-client.ts';
@@ -42,13 +42,13 @@ export function drawSmallDiskPlan(prng: Prng): [Plan, Scarcity] {
       diskBytes: each(3 * MIB + prng.below(MIB)),
       otherBytes: each(0),
       slowSyncMs: 0,
-      vices: [],
+      abuses: [],
     },
   ];
 }
 
 export class SmallDisks {
-  readonly #stage: Stage;
+  readonly #fixture: TimingEnsemble;
   readonly #diskBytes: number;
   readonly #resources: Resources;
   readonly #shortages: Shortages;
@@ -59,14 +59,14 @@ export class SmallDisks {
   #isOver = false;
   #probeCount = 0;
 
-  constructor(stage: Stage, scarcity: Scarcity) {
-    this.#stage = stage;
+  constructor(fixture: TimingEnsemble, scarcity: Scarcity) {
+    this.#fixture = fixture;
     this.#diskBytes = scarcity.diskBytes[0] as number;
-    const resources = new Resources(stage.clock, scarcity);
-    const shortages = new Shortages(stage, scarcity, resources);
+    const resources = new Resources(fixture.clock, scarcity);
+    const shortages = new Shortages(fixture, scarcity, resources);
     this.#resources = resources;
     this.#shortages = shortages;
-    stage.ensemble.listener = {
+    fixture.ensemble.listener = {
       onStarted: (server) => resources.onStarted(server),
       onTurnEnd: (server) => {
         resources.onTurnEnd(server);
@@ -78,29 +78,29 @@ export class SmallDisks {
   }
 
   run(): void {
-    const stage = this.#stage;
-    const { prng, plan, sids } = stage;
-    stage.recover(0);
-    const sickSid = prng.chance(1, 3) ? stage.leaderSid : prng.pick(sids);
+    const fixture = this.#fixture;
+    const { prng, plan, sids } = fixture;
+    fixture.recover(0);
+    const sickSid = prng.chance(1, 3) ? fixture.leaderSid : prng.pick(sids);
     const healthy = sids.filter((sid) => sid !== sickSid);
     this.#update(healthy.length > 0 ? prng.pick(healthy) : 1);
     for (const sid of sids) this.#repeat(sid, PROBE_MS, () => this.#nextProbe());
-    stage.run(PHASE_MS + prng.below(PHASE_MS));
+    fixture.run(PHASE_MS + prng.below(PHASE_MS));
     if (plan.voterCount > 1 && prng.chance(3, 4)) this.#fill(sickSid);
-    stage.run(PHASE_MS);
+    fixture.run(PHASE_MS);
     if (prng.chance(1, 2)) this.#restart(healthy.length > 0 ? prng.pick(healthy) : 1);
-    stage.run(PHASE_MS);
-    if (this.#fullSid !== 0) this.#resources.setOtherBytes(stage.server(this.#fullSid), 0);
+    fixture.run(PHASE_MS);
+    if (this.#fullSid !== 0) this.#resources.setOtherBytes(fixture.server(this.#fullSid), 0);
     this.#isOver = true;
-    stage.recover(0);
-    const zxids = () => new Set(sids.map((sid) => stage.status(sid)?.lastProcessedZxid));
-    const hasCaughtUp = stage.runUntil(() => zxids().size === 1, 30_000);
-    expectThat(hasCaughtUp, UNDISTURBED, () => `a member stays behind: ${stage.describe()}`);
+    fixture.recover(0);
+    const zxids = () => new Set(sids.map((sid) => fixture.status(sid)?.lastProcessedZxid));
+    const hasCaughtUp = fixture.runUntil(() => zxids().size === 1, 30_000);
+    expectThat(hasCaughtUp, UNDISTURBED, () => `a member stays behind: ${fixture.describe()}`);
   }
 
   /** Builds the tree, and then rewrites it. Without autopurge, the log must not fill the disks. */
   #update(sid: number): void {
-    const { prng, plan } = this.#stage;
+    const { prng, plan } = this.#fixture;
     const isPurged = plan.autopurgeIntervalMs > 0;
     const treeBytes = this.#diskBytes * (isPurged ? prng.pick(TREE_PARTS) : 1 / 100);
     const znodeCount = Math.ceil(treeBytes / ZNODE_BYTES);
@@ -117,16 +117,16 @@ export class SmallDisks {
 
   /** Sends a write, and the next one some time after the reply. Reconnects if necessary. */
   #repeat(sid: number, pauseMs: number, next: () => Message): void {
-    const stage = this.#stage;
-    const client = new RawClient(stage, HOST, sid);
+    const fixture = this.#fixture;
+    const client = new RawClient(fixture, HOST, sid);
     client.observer = this.#shortages;
     const later = (go: () => void): void => {
-      stage.clock.after(pauseMs * 1000, () => this.#isOver || go());
+      fixture.clock.after(pauseMs * 1000, () => this.#isOver || go());
     };
-    let sentMs = stage.nowMs;
+    let sentMs = fixture.nowMs;
     const send = (): void => {
       if (client.isClosed) return;
-      sentMs = stage.nowMs;
+      sentMs = fixture.nowMs;
       client.ask(next(), (code) => {
         this.#onOutcome(sid, sentMs, code);
         later(send);
@@ -143,42 +143,42 @@ export class SmallDisks {
     const describe = (): string => `a write on server ${sid}: ${errorName(code)}`;
     const mayBeRefused = this.#fullSid !== 0;
     expectThat(code !== ErrorCode.SYSTEMERROR || mayBeRefused, NO_NEEDLESS_REFUSAL, describe);
-    const { voterCount, hasObserverMasters } = this.#stage.plan;
+    const { voterCount, hasObserverMasters } = this.#fixture.plan;
     // An observer depends on the follower that it is connected to.
     const mayFollowFull = sid > voterCount && hasObserverMasters && this.#fullSid !== 0;
     if (sid === this.#fullSid || mayFollowFull || sentMs < this.#calmSinceMs) return;
     // A restart may have lost the create of a znode.
     expectThat(code === ErrorCode.OK || code === ErrorCode.NONODE, UNDISTURBED, describe);
-    const tookMs = this.#stage.nowMs - sentMs;
+    const tookMs = this.#fixture.nowMs - sentMs;
     expectThat(tookMs <= STALL_MS_MAX, UNDISTURBED, `a write on server ${sid} took ${tookMs} ms`);
   }
 
   /** Leaves what the member is writing already, and less than its reserve. */
   #fill(sid: number): void {
-    const server = this.#stage.server(sid);
+    const server = this.#fixture.server(sid);
     const { snapshotBytes = 0 } = server.machine?.state.database ?? {};
     const isWriting =
-      Number.isFinite(server.machine?.diskReportDelayMs) || this.#stage.plan.snapCount < 10_000;
+      Number.isFinite(server.machine?.diskReportDelayMs) || this.#fixture.plan.snapCount < 10_000;
     const busyBytes = 2 * ZNODE_BYTES + (isWriting ? snapshotBytes : 0);
-    const leftBytes = busyBytes + this.#stage.prng.below(Math.floor(this.#diskBytes / 20));
+    const leftBytes = busyBytes + this.#fixture.prng.below(Math.floor(this.#diskBytes / 20));
     const otherBytes = Math.max(0, this.#resources.freeBytesOf(server) - leftBytes);
     this.#fullSid = sid;
-    this.#stage.note(`another program fills the disk of server ${sid}`);
+    this.#fixture.note(`another program fills the disk of server ${sid}`);
     this.#resources.setOtherBytes(server, otherBytes);
   }
 
   #restart(sid: number): void {
-    const stage = this.#stage;
-    const server = stage.server(sid);
+    const fixture = this.#fixture;
+    const server = fixture.server(sid);
     this.#calmSinceMs = Number.POSITIVE_INFINITY;
-    if (stage.prng.chance(1, 2)) server.kill();
+    if (fixture.prng.chance(1, 2)) server.kill();
     else server.stop();
-    stage.runUntil(() => !server.isRunning, 15_000);
-    stage.run(stage.prng.pick([50, 1500]));
+    fixture.runUntil(() => !server.isRunning, 15_000);
+    fixture.run(fixture.prng.pick([50, 1500]));
     server.start();
-    const serves = (one: number) => one === this.#fullSid || stage.status(one)?.serving === true;
-    const isBack = stage.runUntil(() => stage.sids.every(serves), 15_000);
-    expectThat(isBack, UNDISTURBED, () => stage.describe());
-    this.#calmSinceMs = stage.nowMs + 1000;
+    const serves = (one: number) => one === this.#fullSid || fixture.status(one)?.serving === true;
+    const isBack = fixture.runUntil(() => fixture.sids.every(serves), 15_000);
+    expectThat(isBack, UNDISTURBED, () => fixture.describe());
+    this.#calmSinceMs = fixture.nowMs + 1000;
   }
 }

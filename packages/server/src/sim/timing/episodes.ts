@@ -15,8 +15,8 @@ import {
   QUORUM_PORT,
   QUORUM_PORTS,
 } from '../world/member-config.ts';
-import type { Resident } from './resident.ts';
-import type { Stage } from './stage.ts';
+import type { PinnedClient } from './pinned-client.ts';
+import type { TimingEnsemble } from './timing-ensemble.ts';
 
 const LEADER_STAYS = 'A stall that is shorter than syncLimit causes no election';
 const CLIENTS_STAY = 'A stall that is shorter than a third of its timeout disconnects no client';
@@ -37,30 +37,30 @@ const SLOW_BYTES_PER_SECOND = 10_000;
 const FOREVER_MS = 120_000;
 
 /** Remembers the state before a fault, to tell afterwards who was disturbed. */
-class Witness {
-  readonly #stage: Stage;
+class Baseline {
+  readonly #fixture: TimingEnsemble;
   readonly #electionCount: number;
   readonly #disconnectCounts: number[];
   readonly epoch: number;
   readonly sinceMs: number;
 
-  constructor(stage: Stage) {
-    this.#stage = stage;
-    this.#electionCount = stage.ensemble.checkers.electionCount;
-    this.#disconnectCounts = stage.residents.map(({ disconnectCount }) => disconnectCount);
-    this.epoch = stage.status(1)?.currentEpoch ?? -1;
-    this.sinceMs = stage.nowMs;
+  constructor(fixture: TimingEnsemble) {
+    this.#fixture = fixture;
+    this.#electionCount = fixture.ensemble.checkers.electionCount;
+    this.#disconnectCounts = fixture.pinnedClients.map(({ disconnectCount }) => disconnectCount);
+    this.epoch = fixture.status(1)?.currentEpoch ?? -1;
+    this.sinceMs = fixture.nowMs;
   }
 
   /** The time since the fault began, as the fastest clock measures it. */
   get stallMs(): number {
-    return (this.#stage.nowMs - this.sinceMs) * DRIFT + ROUND_TRIPS_MS;
+    return (this.#fixture.nowMs - this.sinceMs) * DRIFT + ROUND_TRIPS_MS;
   }
 
   expectNoElection(property: string): void {
-    const stage = this.#stage;
-    const isSame = stage.ensemble.checkers.electionCount === this.#electionCount;
-    expectThat(isSame, property, () => stage.describe());
+    const fixture = this.#fixture;
+    const isSame = fixture.ensemble.checkers.electionCount === this.#electionCount;
+    expectThat(isSame, property, () => fixture.describe());
   }
 
   /** Expects that the clients of these members stayed, if their timeout allows for the stall. */
@@ -68,7 +68,7 @@ class Witness {
     for (const [
       index,
       { id, sid, timeoutMs, disconnectCount },
-    ] of this.#stage.residents.entries()) {
+    ] of this.#fixture.pinnedClients.entries()) {
       if (!sids.includes(sid) || stallMs >= timeoutMs / 3) continue;
       const found = `client ${id} of server ${sid}, timeout ${timeoutMs} ms, stall ${stallMs} ms`;
       expectThat(disconnectCount === this.#disconnectCounts[index], property, found);
@@ -77,9 +77,9 @@ class Witness {
 
   /** An idle client's session stays local. No leader can expire it, so it needs no lease. */
   expectLocalsConnected(): void {
-    const { residents, plan } = this.#stage;
+    const { pinnedClients, plan } = this.#fixture;
     if (plan.localSessions === 'none') return;
-    for (const [index, { id, isBusy, disconnectCount }] of residents.entries()) {
+    for (const [index, { id, isBusy, disconnectCount }] of pinnedClients.entries()) {
       const hasStayed = disconnectCount === this.#disconnectCounts[index];
       expectThat(isBusy || hasStayed, LOCALS_STAY, `client ${id}`);
     }
@@ -87,7 +87,7 @@ class Witness {
 
   /** Expects that the pingers of these members stayed, unless they ping too rarely. */
   expectPingers(sids: readonly number[]): void {
-    for (const { sid, isPunctual, lostAfterUs } of this.#stage.pingers) {
+    for (const { sid, isPunctual, lostAfterUs } of this.#fixture.pingers) {
       if (!isPunctual || !sids.includes(sid)) continue;
       expectThat(lostAfterUs < this.sinceMs * 1000, ANY_INTERVAL, `server ${sid}`);
     }
@@ -98,26 +98,26 @@ function othersThan(sids: readonly number[], ...excluded: number[]): number[] {
   return sids.filter((sid) => !excluded.includes(sid));
 }
 
-function isQuorum({ verifier }: Stage, sids: readonly number[]): boolean {
+function isQuorum({ verifier }: TimingEnsemble, sids: readonly number[]): boolean {
   return verifier.isQuorum((sid) => sids.includes(sid));
 }
 
 /** A learner's process, its links, or the whole network stalls for a while. */
-function stall(stage: Stage): void {
-  const { prng, sids, syncLimitMs } = stage;
-  const learner = prng.pick(othersThan(sids, stage.leaderSid));
+function stall(fixture: TimingEnsemble): void {
+  const { prng, sids, syncLimitMs } = fixture;
+  const learner = prng.pick(othersThan(sids, fixture.leaderSid));
   const what = prng.pick(['process', 'links', 'network', 'network']);
   // TCP's backoff can double a stall of the network.
   const ms = 1 + prng.below(what === 'process' ? syncLimitMs : Math.floor(syncLimitMs / 1.5));
-  stage.note(`the ${what} of server ${learner} stalls for ${ms} ms`);
-  const before = new Witness(stage);
-  if (what === 'process') stage.server(learner).pause(ms * 1000);
-  else stage.separate(what === 'links' ? [learner] : sids, sids);
-  stage.run(ms);
-  stage.net.heal();
-  stage.runUntil(() => !stage.net.isStalled, FOREVER_MS);
+  fixture.note(`the ${what} of server ${learner} stalls for ${ms} ms`);
+  const before = new Baseline(fixture);
+  if (what === 'process') fixture.server(learner).pause(ms * 1000);
+  else fixture.separate(what === 'links' ? [learner] : sids, sids);
+  fixture.run(ms);
+  fixture.net.heal();
+  fixture.runUntil(() => !fixture.net.isStalled, FOREVER_MS);
   const { stallMs } = before;
-  stage.recover();
+  fixture.recover();
   if (stallMs >= syncLimitMs) return;
   before.expectNoElection(LEADER_STAYS);
   before.expectConnected(CLIENTS_STAY, sids, stallMs);
@@ -125,45 +125,45 @@ function stall(stage: Stage): void {
 }
 
 /** The I/O thread of one member stalls with replies in its ring, often until sessions expire. */
-function stalledThread(stage: Stage): void {
-  const { prng, sids, clock } = stage;
-  const { sid, timeoutMs } = prng.pick(stage.residents);
+function stalledThread(fixture: TimingEnsemble): void {
+  const { prng, sids, clock } = fixture;
+  const { sid, timeoutMs } = prng.pick(fixture.pinnedClients);
   const ms = 1 + prng.below(prng.pick([Math.floor(timeoutMs / 3), 3 * timeoutMs]));
-  for (const resident of stage.residents) {
-    if (resident.sid === sid) resident.work(1000, clock.nowUs + 100_000);
+  for (const pinnedClient of fixture.pinnedClients) {
+    if (pinnedClient.sid === sid) pinnedClient.work(1000, clock.nowUs + 100_000);
   }
-  stage.run(prng.below(100));
-  stage.note(`the I/O thread of server ${sid} stalls for ${ms} ms`);
-  const before = new Witness(stage);
-  stage.server(sid).stallIoThread(ms * 1000);
-  stage.run(ms);
+  fixture.run(prng.below(100));
+  fixture.note(`the I/O thread of server ${sid} stalls for ${ms} ms`);
+  const before = new Baseline(fixture);
+  fixture.server(sid).stallIoThread(ms * 1000);
+  fixture.run(ms);
   const { stallMs } = before;
-  stage.recover();
+  fixture.recover();
   before.expectNoElection(THREAD_ALONE);
   before.expectConnected(THREAD_ALONE, othersThan(sids, sid), 0);
   before.expectConnected(CLIENTS_STAY, [sid], stallMs);
 }
 
 /** Large writes cross slow links. A single one may take longer than syncLimit. */
-function slowLinks(stage: Stage): void {
-  const { prng, sids, leaderSid, net } = stage;
+function slowLinks(fixture: TimingEnsemble): void {
+  const { prng, sids, leaderSid, net } = fixture;
   const learners = othersThan(sids, leaderSid);
   const slow = prng.chance(1, 3) ? learners : [prng.pick(learners)];
-  const bytes = prng.below((stage.syncLimitMs * SLOW_BYTES_PER_SECOND * 1.3) / 1000);
-  const writer = prng.pick(stage.residents.filter(({ sid }) => sid === leaderSid));
-  stage.note(`${bytes} bytes cross the slow links of ${slow}`);
-  const before = new Witness(stage);
+  const bytes = prng.below((fixture.syncLimitMs * SLOW_BYTES_PER_SECOND * 1.3) / 1000);
+  const writer = prng.pick(fixture.pinnedClients.filter(({ sid }) => sid === leaderSid));
+  fixture.note(`${bytes} bytes cross the slow links of ${slow}`);
+  const before = new Baseline(fixture);
   for (const sid of slow) {
     for (const other of sids) net.throttle(hostOf(other), hostOf(sid), SLOW_BYTES_PER_SECOND);
   }
   writer.ask(largeWrite(bytes));
-  stage.run(ROUND_TRIPS_MS);
-  stage.runUntil(() => !net.isStalled, FOREVER_MS);
+  fixture.run(ROUND_TRIPS_MS);
+  fixture.runUntil(() => !net.isStalled, FOREVER_MS);
   net.heal();
   // An observer gets the write only after the followers have it.
-  stage.run(ROUND_TRIPS_MS);
+  fixture.run(ROUND_TRIPS_MS);
   const { stallMs } = before;
-  stage.recover();
+  fixture.recover();
   before.expectNoElection(LEADER_STAYS);
   before.expectConnected(CLIENTS_STAY, sids, stallMs);
 }
@@ -173,145 +173,148 @@ function largeWrite(bytes: number): CreateRequest {
   return new CreateRequest(OpCode.create, '/large-', new Uint8Array(bytes), OPEN_ACL_UNSAFE, mode);
 }
 
-const LOSSES: Readonly<Record<string, (stage: Stage, sid: number, ms: number) => void>> = {
-  'is killed': (stage, sid) => stage.server(sid).kill(),
-  'loses power': (stage, sid) => stage.server(sid).cutPower(),
-  freezes: (stage, sid, ms) => stage.server(sid).pause(ms * 1000),
-  'is cut off': (stage, sid) => stage.separate([sid], stage.sids),
-  'cannot receive': (stage, sid) => stage.block(stage.sids, [sid]),
-  'cannot send': (stage, sid) => stage.block([sid], stage.sids),
-  'is cut off and runs in bursts': (stage, sid, ms) => {
-    stage.separate([sid], stage.sids);
-    runInBursts(stage, sid, ms);
-  },
-  'is cut off and then freezes': (stage, sid, ms) => {
-    stage.separate([sid], stage.sids);
-    const afterMs = stage.prng.below(ms);
-    stage.clock.after(afterMs * 1000, () => stage.server(sid).pause((ms - afterMs) * 1000));
-  },
-};
+const LOSSES: Readonly<Record<string, (fixture: TimingEnsemble, sid: number, ms: number) => void>> =
+  {
+    'is killed': (fixture, sid) => fixture.server(sid).kill(),
+    'loses power': (fixture, sid) => fixture.server(sid).cutPower(),
+    freezes: (fixture, sid, ms) => fixture.server(sid).pause(ms * 1000),
+    'is cut off': (fixture, sid) => fixture.separate([sid], fixture.sids),
+    'cannot receive': (fixture, sid) => fixture.block(fixture.sids, [sid]),
+    'cannot send': (fixture, sid) => fixture.block([sid], fixture.sids),
+    'is cut off and runs in bursts': (fixture, sid, ms) => {
+      fixture.separate([sid], fixture.sids);
+      runInBursts(fixture, sid, ms);
+    },
+    'is cut off and then freezes': (fixture, sid, ms) => {
+      fixture.separate([sid], fixture.sids);
+      const afterMs = fixture.prng.below(ms);
+      fixture.clock.after(afterMs * 1000, () => fixture.server(sid).pause((ms - afterMs) * 1000));
+    },
+  };
 
-function runInBursts(stage: Stage, sid: number, ms: number): void {
-  const pauseMs = 200 + stage.prng.below(2000);
-  for (let atMs = 0; atMs + pauseMs < ms; atMs += pauseMs + 1 + stage.prng.below(300)) {
-    stage.clock.after(atMs * 1000, () => stage.server(sid).pause(pauseMs * 1000));
+function runInBursts(fixture: TimingEnsemble, sid: number, ms: number): void {
+  const pauseMs = 200 + fixture.prng.below(2000);
+  for (let atMs = 0; atMs + pauseMs < ms; atMs += pauseMs + 1 + fixture.prng.below(300)) {
+    fixture.clock.after(atMs * 1000, () => fixture.server(sid).pause(pauseMs * 1000));
   }
 }
 
 /** Injects one of the `LOSSES`, and returns how long it must last: often until sessions expire. */
-function lose(stage: Stage, sid: number, msMin: number): number {
-  const [what, inject] = stage.prng.pick(Object.entries(LOSSES));
-  const ms = msMin + stage.prng.below(8 * stage.plan.tickTimeMs);
-  stage.note(`server ${sid} ${what} for ${ms} ms`);
-  inject(stage, sid, ms);
+function lose(fixture: TimingEnsemble, sid: number, msMin: number): number {
+  const [what, inject] = fixture.prng.pick(Object.entries(LOSSES));
+  const ms = msMin + fixture.prng.below(8 * fixture.plan.tickTimeMs);
+  fixture.note(`server ${sid} ${what} for ${ms} ms`);
+  inject(fixture, sid, ms);
   return ms;
 }
 
 /** The leader loses its links to these voters. The remaining voter may lose some links too. */
-function split(stage: Stage, voters: readonly number[], msMin: number): number {
-  const { prng, leaderSid, verifier } = stage;
+function split(fixture: TimingEnsemble, voters: readonly number[], msMin: number): number {
+  const { prng, leaderSid, verifier } = fixture;
   const others = othersThan(verifier.voters, leaderSid, ...voters);
   const kept = prng.pick(voters);
-  stage.note(`server ${leaderSid} is cut off from ${voters}`);
-  stage.separate([leaderSid], voters);
-  if (prng.chance(1, 2) && !isQuorum(stage, [kept, ...others])) {
-    stage.note(`server ${others} reaches only ${kept}`);
-    stage.separate(others, [leaderSid, ...othersThan(voters, kept)]);
+  fixture.note(`server ${leaderSid} is cut off from ${voters}`);
+  fixture.separate([leaderSid], voters);
+  if (prng.chance(1, 2) && !isQuorum(fixture, [kept, ...others])) {
+    fixture.note(`server ${others} reaches only ${kept}`);
+    fixture.separate(others, [leaderSid, ...othersThan(voters, kept)]);
   }
-  return msMin + prng.below(stage.syncLimitMs);
+  return msMin + prng.below(fixture.syncLimitMs);
 }
 
-function lostLeader(stage: Stage): void {
-  const { prng, leaderSid, verifier, plan } = stage;
+function lostLeader(fixture: TimingEnsemble): void {
+  const { prng, leaderSid, verifier, plan } = fixture;
   const followers = othersThan(verifier.voters, leaderSid);
   const far = othersThan(followers, prng.pick(followers));
   // One voter may have the weight of a quorum, but it would be alone in its suspicion.
-  const isSplit = prng.chance(1, 3) && far.length > 1 && isQuorum(stage, far);
+  const isSplit = prng.chance(1, 3) && far.length > 1 && isQuorum(fixture, far);
   const voters = isSplit ? far : followers;
   const limitMs = plan.failureDetectionMs + 1000;
-  const behind = stage.behindSnapshots(voters);
-  const before = new Witness(stage);
-  const ms = isSplit ? split(stage, voters, limitMs) : lose(stage, leaderSid, limitMs);
-  const untilMs = stage.nowMs + ms;
+  const behind = fixture.behindSnapshots(voters);
+  const before = new Baseline(fixture);
+  const ms = isSplit ? split(fixture, voters, limitMs) : lose(fixture, leaderSid, limitMs);
+  const untilMs = fixture.nowMs + ms;
   const isServing = (sid: number): boolean => {
-    const status = stage.status(sid);
+    const status = fixture.status(sid);
     return status !== null && status.serving && status.currentEpoch > before.epoch;
   };
-  const hasQuorum = isQuorum(stage, voters);
+  const hasQuorum = isQuorum(fixture, voters);
   if (hasQuorum) {
-    const isReplaced = stage.runUntil(() => voters.every(isServing), limitMs);
-    expectThat(isReplaced, REPLACED, () => stage.describe());
+    const isReplaced = fixture.runUntil(() => voters.every(isServing), limitMs);
+    expectThat(isReplaced, REPLACED, () => fixture.describe());
   }
-  stage.run(Math.max(0, untilMs - stage.nowMs));
-  stage.recover();
-  const kept = othersThan(isSplit ? voters : stage.sids, leaderSid, ...behind);
+  fixture.run(Math.max(0, untilMs - fixture.nowMs));
+  fixture.recover();
+  const kept = othersThan(isSplit ? voters : fixture.sids, leaderSid, ...behind);
   if (hasQuorum) before.expectConnected(CLIENTS_KEPT, kept, limitMs);
 }
 
 /** A learner is cut off, and freezes just before it would close a client's connection. */
-function freezeLate(stage: Stage, sid: number): void {
-  const { timeoutMs } = stage.prng.pick(stage.residents.filter((one) => one.sid === sid));
-  stage.note(`server ${sid} is cut off, and freezes late for a timeout of ${timeoutMs} ms`);
-  stage.separate([sid], stage.sids);
-  stage.run(timeoutMs / 2);
-  stage.server(sid).pause(timeoutMs * 1000);
-  stage.run(timeoutMs);
+function freezeLate(fixture: TimingEnsemble, sid: number): void {
+  const { timeoutMs } = fixture.prng.pick(fixture.pinnedClients.filter((one) => one.sid === sid));
+  fixture.note(`server ${sid} is cut off, and freezes late for a timeout of ${timeoutMs} ms`);
+  fixture.separate([sid], fixture.sids);
+  fixture.run(timeoutMs / 2);
+  fixture.server(sid).pause(timeoutMs * 1000);
+  fixture.run(timeoutMs);
 }
 
 /** One learner is lost, or only loses its contact with the leader. */
-function lostLearner(stage: Stage): void {
-  const { prng, sids, leaderSid, verifier, plan } = stage;
+function lostLearner(fixture: TimingEnsemble): void {
+  const { prng, sids, leaderSid, verifier, plan } = fixture;
   const learner = prng.pick(othersThan(sids, leaderSid));
   const others = othersThan(plan.hasObserverMasters ? verifier.voters : sids, learner);
-  const untilMs = isQuorum(stage, others) ? stage.killClients() : 0;
-  const before = new Witness(stage);
+  const untilMs = isQuorum(fixture, others) ? fixture.killClients() : 0;
+  const before = new Baseline(fixture);
   if (prng.chance(1, 3)) {
-    stage.note(`server ${learner} loses contact with the leader`);
-    stage.separate([learner], [leaderSid]);
-    stage.run(prng.below(2 * stage.syncLimitMs));
-  } else if (prng.chance(1, 6)) freezeLate(stage, learner);
-  else stage.run(lose(stage, learner, 1));
-  stage.recover();
-  if (!isQuorum(stage, others)) return;
-  stage.run(Math.max(0, untilMs - stage.nowMs));
-  const isSameEpoch = stage.status(leaderSid)?.currentEpoch === before.epoch;
-  expectThat(isSameEpoch, UNDISTURBED, () => stage.describe());
+    fixture.note(`server ${learner} loses contact with the leader`);
+    fixture.separate([learner], [leaderSid]);
+    fixture.run(prng.below(2 * fixture.syncLimitMs));
+  } else if (prng.chance(1, 6)) freezeLate(fixture, learner);
+  else fixture.run(lose(fixture, learner, 1));
+  fixture.recover();
+  if (!isQuorum(fixture, others)) return;
+  fixture.run(Math.max(0, untilMs - fixture.nowMs));
+  const isSameEpoch = fixture.status(leaderSid)?.currentEpoch === before.epoch;
+  expectThat(isSameEpoch, UNDISTURBED, () => fixture.describe());
   before.expectConnected(UNDISTURBED, others, 0);
   before.expectPingers(others);
 }
 
 /** The learners' connections are reset on their side only, as by a proxy that lost its state. */
-function reset(stage: Stage): void {
-  stage.note('the connections to the leader are reset on one side');
-  for (const connection of stage.net.connections) {
+function reset(fixture: TimingEnsemble): void {
+  fixture.note('the connections to the leader are reset on one side');
+  for (const connection of fixture.net.connections) {
     if (connection.acceptor.port !== QUORUM_PORT) continue;
     connection.darken();
     connection.dialler.close('ECONNRESET');
   }
-  hurry(stage, 1000);
-  stage.run(1000);
-  stage.recover();
+  hurry(fixture, 1000);
+  fixture.run(1000);
+  fixture.recover();
 }
 
 /** Every client keeps requests in flight for a while. */
-function hurry({ residents, clock, prng }: Stage, ms: number): void {
+function hurry({ pinnedClients, clock, prng }: TimingEnsemble, ms: number): void {
   const everyUs = prng.pick([20_000, 200_000]);
-  for (const resident of residents) resident.work(everyUs, clock.nowUs + ms * 1000);
+  for (const pinnedClient of pinnedClients) pinnedClient.work(everyUs, clock.nowUs + ms * 1000);
 }
 
 /** Some links between members break while requests are in flight. The leader stays. */
-function brokenLinks(stage: Stage): void {
-  const { prng } = stage;
-  hurry(stage, 500);
+function brokenLinks(fixture: TimingEnsemble): void {
+  const { prng } = fixture;
+  hurry(fixture, 500);
   for (let count = 1 + prng.below(3); count > 0; count--) {
-    stage.run(prng.below(150));
-    const links = [...stage.net.connections].filter(({ acceptor }) => isReplication(acceptor.port));
+    fixture.run(prng.below(150));
+    const links = [...fixture.net.connections].filter(({ acceptor }) =>
+      isReplication(acceptor.port),
+    );
     if (links.length === 0) continue;
     const link = prng.pick(links);
-    stage.note(`the link from ${link.dialler.host} to ${link.acceptor.host} breaks`);
+    fixture.note(`the link from ${link.dialler.host} to ${link.acceptor.host} breaks`);
     link.cut(prng.below(50_000), prng.below(50_000));
   }
-  stage.recover();
+  fixture.recover();
 }
 
 function isReplication(port: number): boolean {
@@ -319,70 +322,70 @@ function isReplication(port: number): boolean {
 }
 
 /** The leader is away for a few seconds, with writes in flight, and then rejoins. */
-function absentLeader(stage: Stage): void {
-  const { prng, leaderSid, sids } = stage;
+function absentLeader(fixture: TimingEnsemble): void {
+  const { prng, leaderSid, sids } = fixture;
   const what = prng.pick(['is paused', 'is paused', 'is cut off', 'is cut off', 'loses its links']);
-  const ms = 500 + prng.below(stage.syncLimitMs * (what === 'is paused' ? 0.75 : 0.45));
-  hurry(stage, prng.pick([300, 2500]));
-  stage.run(prng.below(100));
-  stage.note(`server ${leaderSid} ${what} for ${ms} ms`);
-  const links = [...stage.net.connections].filter(({ acceptor }) => isReplication(acceptor.port));
-  if (what === 'is paused') stage.server(leaderSid).pause(ms * 1000);
-  else if (what === 'is cut off') stage.separate([leaderSid], sids);
+  const ms = 500 + prng.below(fixture.syncLimitMs * (what === 'is paused' ? 0.75 : 0.45));
+  hurry(fixture, prng.pick([300, 2500]));
+  fixture.run(prng.below(100));
+  fixture.note(`server ${leaderSid} ${what} for ${ms} ms`);
+  const links = [...fixture.net.connections].filter(({ acceptor }) => isReplication(acceptor.port));
+  if (what === 'is paused') fixture.server(leaderSid).pause(ms * 1000);
+  else if (what === 'is cut off') fixture.separate([leaderSid], sids);
   else for (const link of links) link.darken();
-  stage.run(ms);
+  fixture.run(ms);
   // No link recovers from that. If the followers alone are no quorum, they wait for syncLimit.
   if (what === 'loses its links') {
-    stage.runUntil(() => links.every(({ dialler }) => dialler.owner === null), FOREVER_MS);
+    fixture.runUntil(() => links.every(({ dialler }) => dialler.owner === null), FOREVER_MS);
   }
-  stage.recover();
+  fixture.recover();
 }
 
 /** A reconfiguration removes the leader or moves its quorum port. Another one undoes that. */
-function reconfigureLeader(stage: Stage): void {
-  const { prng, leaderSid, plan } = stage;
-  if (plan.changes.everyUs === 0) return absentLeader(stage);
+function reconfigureLeader(fixture: TimingEnsemble): void {
+  const { prng, leaderSid, plan } = fixture;
+  if (plan.changes.everyUs === 0) return absentLeader(fixture);
   const host = hostOf(leaderSid);
   const lineWith = (port: number): string =>
     `server.${leaderSid}=${host}:${port}:${ELECTION_PORT}:participant;${host}:${CLIENT_PORT}`;
   const isRemoved = prng.chance(1, 2);
-  stage.note(`server ${leaderSid} ${isRemoved ? 'is removed' : 'gets another quorum port'}`);
-  if (isRemoved) stage.disconnections.leaving.add(leaderSid);
+  fixture.note(`server ${leaderSid} ${isRemoved ? 'is removed' : 'gets another quorum port'}`);
+  if (isRemoved) fixture.disconnections.leaving.add(leaderSid);
   const [joining, leaving] = isRemoved ? [null, `${leaderSid}`] : [lineWith(QUORUM_PORTS[1]), null];
   for (const request of [
     new ReconfigRequest(joining, leaving, null, -1),
     new ReconfigRequest(lineWith(QUORUM_PORT), null, null, -1),
   ]) {
-    const { configurations } = stage.ensemble.checkers;
+    const { configurations } = fixture.ensemble.checkers;
     const { latest } = configurations;
-    hurry(stage, 300);
-    stage.run(prng.below(100));
-    prng.pick(stage.residents).ask(request);
-    const isDone = stage.runUntil(() => configurations.latest !== latest, stage.syncLimitMs);
-    expectThat(isDone, RECONFIGURES, () => stage.describe());
-    stage.recover();
+    hurry(fixture, 300);
+    fixture.run(prng.below(100));
+    prng.pick(fixture.pinnedClients).ask(request);
+    const isDone = fixture.runUntil(() => configurations.latest !== latest, fixture.syncLimitMs);
+    expectThat(isDone, RECONFIGURES, () => fixture.describe());
+    fixture.recover();
   }
 }
 
 /** A member is stopped on purpose while its clients are busy. */
-function stop(stage: Stage): void {
-  const { prng, clock } = stage;
-  const { clientWire } = stage.ensemble.checkers;
-  const sid = prng.chance(1, 2) ? stage.leaderSid : prng.pick(stage.sids);
-  const isItsOwn = (resident: Resident): boolean => resident.sid === sid;
-  for (const resident of stage.residents.filter(isItsOwn)) {
-    resident.work(prng.pick([1000, 10_000]), clock.nowUs + 100_000);
+function stop(fixture: TimingEnsemble): void {
+  const { prng, clock } = fixture;
+  const { clientWire } = fixture.ensemble.checkers;
+  const sid = prng.chance(1, 2) ? fixture.leaderSid : prng.pick(fixture.sids);
+  const isItsOwn = (pinnedClient: PinnedClient): boolean => pinnedClient.sid === sid;
+  for (const pinnedClient of fixture.pinnedClients.filter(isItsOwn)) {
+    pinnedClient.work(prng.pick([1000, 10_000]), clock.nowUs + 100_000);
   }
-  stage.run(prng.below(50));
-  stage.note(`server ${sid} is stopped`);
+  fixture.run(prng.below(50));
+  fixture.note(`server ${sid} is stopped`);
   const lines = clientWire.linesOf(sid);
-  stage.disconnections.leaving.add(sid);
-  stage.server(sid).stop();
-  const hasEnded = stage.runUntil(() => !stage.server(sid).isRunning, stage.syncLimitMs);
-  expectThat(hasEnded, STOPS, () => stage.describe());
+  fixture.disconnections.leaving.add(sid);
+  fixture.server(sid).stop();
+  const hasEnded = fixture.runUntil(() => !fixture.server(sid).isRunning, fixture.syncLimitMs);
+  expectThat(hasEnded, STOPS, () => fixture.describe());
   clientWire.expectAnswered(lines);
-  stage.run(prng.below(2000));
-  stage.recover();
+  fixture.run(prng.below(2000));
+  fixture.recover();
 }
 
 export const EPISODES = {

@@ -23,7 +23,7 @@ const EDITS: readonly (Omit<Mutation, 'seeds' | 'hasTiming'> & { seeds?: number 
   },
   {
     rule: 'The leader expires a session only after its member has reported or lost its lease',
-    file: 'zab/hearing.js',
+    file: 'zab/learner-lease.js',
     find: 'return this.reportedMs < deadlineMs &&',
     replace: 'return false &&',
     property: /before its session expires|confirms an expired session|keeps its connection/,
@@ -40,8 +40,8 @@ const EDITS: readonly (Omit<Mutation, 'seeds' | 'hasTiming'> & { seeds?: number 
   {
     rule: 'Silence from everybody extends the wait for the leader',
     file: 'zab/election/pre-vote.js',
-    find: 'patienceMs + 2 * Math.max(delayMs, openMs) - silentMs',
-    replace: 'patienceMs - silentMs',
+    find: 'suspectAfterMs + 2 * Math.max(delayMs, openMs) - silentMs',
+    replace: 'suspectAfterMs - silentMs',
     property: /causes no election/,
   },
   {
@@ -53,7 +53,7 @@ const EDITS: readonly (Omit<Mutation, 'seeds' | 'hasTiming'> & { seeds?: number 
   },
   {
     rule: 'A voter stands for election only once a quorum has answered it',
-    file: 'zab/election/reach.js',
+    file: 'zab/election/quorum-probe.js',
     find: '!this.#silent.has(sid));',
     replace: 'true);',
     property: /replaces a lost leader/,
@@ -62,7 +62,7 @@ const EDITS: readonly (Omit<Mutation, 'seeds' | 'hasTiming'> & { seeds?: number 
   {
     rule: 'A voter that voted for somebody else is told the result',
     file: 'zab/election/fast-leader-election.js',
-    find: 'this.#tellDissenters(leader);',
+    find: 'this.#notifyDissenters(leader);',
     replace: '',
     property: /replaces a lost leader/,
     seeds: SEEDS_NIGHT,
@@ -78,7 +78,7 @@ const EDITS: readonly (Omit<Mutation, 'seeds' | 'hasTiming'> & { seeds?: number 
   {
     rule: 'A member that must truncate its log keeps its clients',
     file: 'peer/member/unapplied-tail.js',
-    find: 'this.#kept.isKeeping ? configZxid',
+    find: 'this.#paused.isBetweenRoles ? configZxid',
     replace: 'false ? configZxid',
     property: /only for a stated reason/,
     firstSeed: 31,

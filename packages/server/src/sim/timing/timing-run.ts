@@ -10,7 +10,7 @@ import { Trace, type TraceListener } from '../trace.ts';
 import type { Plan } from '../world/plan.ts';
 import { SimClock } from '../world/sim-clock.ts';
 import { EPISODES, type EpisodeName } from './episodes.ts';
-import { Stage } from './stage.ts';
+import { TimingEnsemble } from './timing-ensemble.ts';
 import { drawTimingPlan } from './timing-plan.ts';
 
 const EPISODE_COUNT = 2;
@@ -49,20 +49,20 @@ export function simulateTiming(seed: number, listener: TraceListener | null): Ti
   const plan = drawTimingPlan(prng.fork());
   const clock = new SimClock();
   const trace = new Trace(clock, listener);
-  const stage = new Stage(plan, prng, clock, trace);
+  const fixture = new TimingEnsemble(plan, prng, clock, trace);
   const counts = Object.fromEntries(DRAWN.map((name) => [name, 0])) as Record<EpisodeName, number>;
   counts.stalledThread = 0;
   const failure = failureOf(() => {
-    stage.open(seed % IDLE_ONE_IN === 0);
+    fixture.open(seed % IDLE_ONE_IN === 0);
     for (let count = 0; count < EPISODE_COUNT; count++) {
       const name = prng.pick(DRAWN);
       counts[name]++;
-      stage.play(EPISODES[name]);
+      fixture.play(EPISODES[name]);
     }
     if (!plan.hasIoThreads) return;
     counts.stalledThread++;
-    stage.play(EPISODES.stalledThread);
+    fixture.play(EPISODES.stalledThread);
   });
-  const simulatedMs = stage.nowMs;
+  const simulatedMs = fixture.nowMs;
   return { seed, failure, hash: trace.hash(), plan, counts: { ...counts, simulatedMs } };
 }

@@ -107,9 +107,9 @@ export function drawPlan(prng: Prng) {
   const strand = drawWeight(prng, 6);
   const { hierarchy, changes, emptyNeedsAllVoters } = plan;
   // Committed data must be on more than one volume, and an empty server must not vote (ADR 11).
-  const isLossBorne =
+  const toleratesVolumeLoss =
     voterCount > 1 && hierarchy === MAJORITIES && changes.everyUs === 0 && emptyNeedsAllVoters;
-  const loseVolume = isLossBorne ? drawWeight(prng, 6) : 0;
+  const loseVolume = toleratesVolumeLoss ? drawWeight(prng, 6) : 0;
   const wantsOwnKind = changes.everyUs > 0 || loseVolume > 0;
   const undeclared = wantsOwnKind ? [] : drawUndeclared(prng, voterCount + plan.observerCount);
   const faults = { ...plan.faults, strand, loseVolume, damage: 0 };

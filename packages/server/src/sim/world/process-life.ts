@@ -25,7 +25,7 @@ import type { SimConfigStore } from './sim-config-store.ts';
 import type { SimDisk } from './sim-disk.ts';
 import { SimIoThread } from './sim-io-thread.ts';
 import {
-  DEAF,
+  IGNORING_OWNER,
   type Endpoint,
   type EndpointOwner,
   type SimWorld,
@@ -339,7 +339,7 @@ export class ProcessLife<M extends Machine> {
       onBytes: (buffer, start, end) =>
         this.#putFor(link, (machine, id) => {
           if (!link.isClient) return machine.onLinkBytes(id, buffer, start, end);
-          if (link.endpoint?.owner === DEAF) return;
+          if (link.endpoint?.owner === IGNORING_OWNER) return;
           this.#world.net.onRead(link.endpoint as Endpoint, buffer.subarray(start, end));
           machine.onClientBytes(id, buffer, start, end);
         }),

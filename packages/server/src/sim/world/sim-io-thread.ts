@@ -6,7 +6,7 @@
 
 import { type Output, takeOutput } from '../../peer/api/ready.ts';
 import type { Planned } from './sim-clock.ts';
-import { DEAF, type Endpoint, type SimWorld } from './sim-net.ts';
+import { IGNORING_OWNER, type Endpoint, type SimWorld } from './sim-net.ts';
 
 /** The thread has the clock and the pace of its process. */
 interface ThreadWorld extends SimWorld {
@@ -52,7 +52,7 @@ export class SimIoThread {
     const bytes = maySend && output.bytes.position > 0 ? takeOutput(output) : null;
     const closes = maySend && output.closeAfterFlush;
     // From here on, the main thread discards the connection's input.
-    if ((destroy || closes) && endpoint.owner !== null) endpoint.owner = DEAF;
+    if ((destroy || closes) && endpoint.owner !== null) endpoint.owner = IGNORING_OWNER;
     this.pass(() => {
       if (this.#closed.has(endpoint)) return;
       const held = [...(this.#held.get(endpoint) ?? []), ...(bytes === null ? [] : [bytes])];

@@ -57,7 +57,7 @@ export interface EndpointOwner {
 export type OnAccept = (endpoint: Endpoint) => EndpointOwner;
 
 /** The owner of an endpoint that ignores all further events. */
-export const DEAF: EndpointOwner = {
+export const IGNORING_OWNER: EndpointOwner = {
   onOpen: () => undefined,
   onBytes: () => undefined,
   onClosed: () => undefined,
@@ -112,7 +112,7 @@ export class Endpoint {
    */
   endGently(): void {
     this.connection.net.onClosing(this);
-    this.owner = DEAF;
+    this.owner = IGNORING_OWNER;
     this.pipe?.send('end');
   }
 

@@ -5,7 +5,7 @@
 
 import type { HostPort, Notification } from '@zabra/protocol';
 import type { ElectionLink } from '../links.ts';
-import type { ToldHistory } from '../other-histories.ts';
+import type { ReportedHistory } from '../other-histories.ts';
 import type { PreVoteMessage } from '../pre-vote-message.ts';
 import type { QuorumVerifier } from '../quorum-verifier.ts';
 import type { Vote } from '../vote.ts';
@@ -43,7 +43,7 @@ export interface DeclaredVoter {
   readonly version: number;
   readonly pendingText: string;
   /** Null if the sender does not report its history. */
-  readonly history: ToldHistory | null;
+  readonly history: ReportedHistory | null;
   /** The sender's history may have a gap before this zxid; 0 if it reports none. */
   readonly gapZxid: number;
 }
@@ -57,7 +57,7 @@ export interface MeshHost {
   readonly ensembleText: string;
   /** The text of the proposed configuration that LOOKING members should know about, or empty. */
   readonly pendingText: string;
-  readonly ownHistory: ToldHistory;
+  readonly ownHistory: ReportedHistory;
   /** See `DeclaredVoter`. */
   readonly gapZxid: number;
   nowMs(): number;

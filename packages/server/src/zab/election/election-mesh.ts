@@ -123,7 +123,7 @@ export class ElectionMesh implements ElectionPeerOwner {
   }
 
   /** Returns the election addresses of the server that votes with this sid. */
-  placesOf(sid: number): readonly HostPort[] {
+  addressesOf(sid: number): readonly HostPort[] {
     return this.#peers.get(sid)?.places ?? [];
   }
 
@@ -337,7 +337,7 @@ export class ElectionMesh implements ElectionPeerOwner {
     }
     const version = readDeclaration(r);
     const pendingText = version >= Since.PENDING_CONFIG ? r.string() : null;
-    const history = version >= Since.TOLD_HISTORY ? { since: r.zxid(), id: r.number() } : null;
+    const history = version >= Since.REPORTED_HISTORY ? { since: r.zxid(), id: r.number() } : null;
     const gapZxid = version >= Since.DIGEST_CHECK ? r.zxid() : 0;
     this.#host.onNotification(peer.sid, notification, {
       version,

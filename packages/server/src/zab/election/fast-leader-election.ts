@@ -16,7 +16,7 @@ import { hasQuorumOfAll, isVoterOfAny, type QuorumVerifier } from '../quorum-ver
 import { sameLookingVote, supports, type Vote } from '../vote.ts';
 import { type Candidate, CandidateOrder } from './candidate-order.ts';
 import type { ElectionHost } from './election-host.ts';
-import { ToldAskers } from './told-askers.ts';
+import { ReplyLimiter } from './reply-limiter.ts';
 import { VotesAhead } from './votes-ahead.ts';
 
 /** How long a quorum waits for a better vote, as in Apache. */
@@ -38,7 +38,7 @@ export class FastLeaderElection {
   readonly #ahead = new VotesAhead();
   /** The observers that have asked for the leader during this election. */
   readonly #waiting = new Set<number>();
-  readonly #askers = new ToldAskers();
+  readonly #replyLimiter = new ReplyLimiter();
   /** Votes from settled (following or leading) members, in any round. */
   readonly #outOfElection = new Map<number, Vote>();
   #pollMs: number = POLL_MIN_MS;
@@ -185,7 +185,8 @@ export class FastLeaderElection {
     // Our history may have changed since we were last elected.
     const isOwn = isLooking && this.#remembered.leader === host.sid;
     const answer = this.#voteOf(isOwn ? this.#initial : this.#remembered, round, this.#state);
-    if (this.#askers.isNews(sid, question, answer, host.nowMs())) host.sendVote(sid, answer);
+    if (this.#replyLimiter.shouldReply(sid, question, answer, host.nowMs()))
+      host.sendVote(sid, answer);
   }
 
   #onLooking(sid: number, vote: Vote): void {
@@ -373,7 +374,7 @@ export class FastLeaderElection {
     this.#settle(candidate);
     const { leader } = candidate;
     this.#host.log('info', 'FastLeaderElection', `Elected sid ${leader} in round ${this.#clock}`);
-    this.#tellDissenters(leader);
+    this.#notifyDissenters(leader);
     this.#host.onDecided(this.finalVote);
   }
 
@@ -381,7 +382,7 @@ export class FastLeaderElection {
    * A voter that did not vote for the winner cannot conclude from the votes. Without the result, it
    * would wait for its next poll. Apache members get no message, since they decide after a silence.
    */
-  #tellDissenters(leader: number): void {
+  #notifyDissenters(leader: number): void {
     const host = this.#host;
     if (host.isObserver) return;
     for (const sid of new Set(host.verifiers.flatMap(({ voters }) => voters))) {

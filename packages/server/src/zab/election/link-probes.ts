@@ -13,7 +13,10 @@ import { PreVoteKind, type PreVoteMessage } from '../pre-vote-message.ts';
 import { isVoterOfAny, type QuorumVerifier } from '../quorum-verifier.ts';
 
 const INTERVAL_MS = 2000;
-/** A question about no epoch. It differs from that of `Reach`, which must not count its answer. */
+/**
+ * A question about no epoch. It differs from that of `QuorumProbe`, which must not count its
+ * answer.
+ */
 const PROBE = { kind: PreVoteKind.QUESTION, leaderSid: SID_NONE, epoch: -2, serial: 0 };
 
 export interface Prober {

@@ -31,7 +31,7 @@ export interface Term {
   /** On a leader, this is how long no quorum has answered. */
   readonly silentMs: number;
   /** The detection time. */
-  readonly patienceMs: number;
+  readonly suspectAfterMs: number;
 }
 
 export interface PreVoteHost extends Prober {
@@ -81,7 +81,7 @@ export class PreVote {
     const { term } = this.#host;
     if (this.#verdict !== null) return this.#verdict;
     if (term !== null) this.#probes.tick();
-    if (term !== null && term.isWatching && term.silentMs > term.patienceMs / FIRST_PART) {
+    if (term !== null && term.isWatching && term.silentMs > term.suspectAfterMs / FIRST_PART) {
       this.#ask(term);
     } else if (this.#exchanges.size > 0) this.#exchanges.clear();
     return null;
@@ -110,12 +110,12 @@ export class PreVote {
     else this.#onAnswer(term, exchange, kind === PreVoteKind.AGREE);
   }
 
-  #ask({ leaderSid, epoch, silentMs, patienceMs }: Term): void {
+  #ask({ leaderSid, epoch, silentMs, suspectAfterMs }: Term): void {
     const host = this.#host;
     const now = host.nowMs();
     for (const sid of host.verifiers.flatMap(({ voters }) => voters)) {
       if (sid === host.sid || sid === leaderSid) continue;
-      const dueMs = now - silentMs + patienceMs / FIRST_PART;
+      const dueMs = now - silentMs + suspectAfterMs / FIRST_PART;
       const first = { dueMs, question: null, delayMs: 0, agreedMs: Number.NEGATIVE_INFINITY };
       const exchange = this.#exchanges.get(sid) ?? first;
       this.#exchanges.set(sid, exchange);
@@ -133,14 +133,14 @@ export class PreVote {
     const exchange = this.#exchanges.get(sid);
     const isDue = term.isWatching
       ? exchange !== undefined && this.#waitMs(term, exchange) <= 0
-      : term.silentMs >= term.patienceMs;
+      : term.silentMs >= term.suspectAfterMs;
     return isDue ? PreVoteKind.AGREE : PreVoteKind.STAY;
   }
 
   /** How much longer the leader must be silent until this member agrees with that voter. */
-  #waitMs({ silentMs, patienceMs }: Term, { question, dueMs, delayMs }: Exchange): number {
+  #waitMs({ silentMs, suspectAfterMs }: Term, { question, dueMs, delayMs }: Exchange): number {
     const openMs = question === null ? 0 : this.#host.nowMs() - dueMs;
-    return patienceMs + 2 * Math.max(delayMs, openMs) - silentMs;
+    return suspectAfterMs + 2 * Math.max(delayMs, openMs) - silentMs;
   }
 
   #onAnswer(term: Term, exchange: Exchange, agrees: boolean): void {
@@ -149,11 +149,11 @@ export class PreVote {
     exchange.question = null;
     exchange.delayMs = Math.max(exchange.delayMs, now - exchange.dueMs);
     const waitMs = this.#waitMs(term, exchange);
-    const intervalMs = term.patienceMs / QUESTION_COUNT;
+    const intervalMs = term.suspectAfterMs / QUESTION_COUNT;
     exchange.dueMs = now + (waitMs > 0 ? Math.min(waitMs, intervalMs) : intervalMs);
     exchange.agreedMs = agrees && waitMs <= 0 ? now : Number.NEGATIVE_INFINITY;
     if (exchange.agreedMs !== now || term.leaderSid === host.sid) return;
-    const sinceMs = now - term.patienceMs / FIRST_PART;
+    const sinceMs = now - term.suspectAfterMs / FIRST_PART;
     const hasAgreed = (sid: number): boolean =>
       sid === host.sid || (this.#exchanges.get(sid)?.agreedMs ?? sinceMs) > sinceMs;
     if (!isVoterOfAny(host.verifiers, host.sid) || !hasQuorumOfAll(host.verifiers, hasAgreed))

@@ -9,7 +9,7 @@ import { ServerState } from '@zabra/protocol';
 import type { Vote } from '../vote.ts';
 
 /** Longer than it takes to notice a closed connection and to sync a healthy disk. */
-const KEPT_MS = 500;
+const BUFFERED_MS = 500;
 
 interface Heard {
   readonly vote: Vote;
@@ -31,7 +31,7 @@ export class VotesAhead {
   take(nowMs: number): [sid: number, vote: Vote][] {
     const fresh: [number, Vote][] = [];
     for (const [sid, { vote, atMs }] of this.#heard) {
-      if (nowMs - atMs <= KEPT_MS) fresh.push([sid, vote]);
+      if (nowMs - atMs <= BUFFERED_MS) fresh.push([sid, vote]);
     }
     this.clear();
     return fresh;

@@ -19,13 +19,13 @@ import { OwnPacket } from '../own-packets.ts';
 import type { Packet } from '../packet.ts';
 import { hasQuorumOfAll } from '../quorum-verifier.ts';
 import {
-  decodeTestimony,
-  encodeTestimony,
+  decodeDigestReport,
+  encodeDigestReport,
   isIndependent,
   isSameDigest,
-  Opinion,
-  type Testimony,
-} from '../testimony.ts';
+  DigestComparison,
+  type DigestReport,
+} from '../digest-report.ts';
 import type { LoggerHost, StateHost } from '../zab-host.ts';
 import type { LeaderEventsHost, QuorumHost } from './leader-host.ts';
 import type { LearnerHandler } from './learner-handler.ts';
@@ -55,10 +55,10 @@ export class Disputes {
     this.#handlers = owner.handlers;
   }
 
-  onTestimony(handler: LearnerHandler, packet: Packet): void {
-    const testimony = decodeTestimony(packet);
-    handler.testimony = testimony;
-    const isDispute = testimony?.opinion === Opinion.DIFFERS && handler.state === 'sync';
+  onDigestReport(handler: LearnerHandler, packet: Packet): void {
+    const report = decodeDigestReport(packet);
+    handler.report = report;
+    const isDispute = report?.comparison === DigestComparison.DIFFERS && handler.state === 'sync';
     if (!isDispute) return;
     this.#open.add(handler);
     this.#host.onDisputed(true);
@@ -73,7 +73,7 @@ export class Disputes {
   /** Call once per turn. Returns why the leader's own tree is wrong, or null. */
   tick(): string | null {
     for (const handler of this.#open) {
-      const claim = this.#handlers.has(handler.link.id) ? handler.testimony : null;
+      const claim = this.#handlers.has(handler.link.id) ? handler.report : null;
       const verdict = claim === null ? null : this.#evaluate(claim);
       if (verdict === 'leader') {
         const where = `at zxid 0x${zxidToHex(claim?.zxid ?? 0)}`;
@@ -86,27 +86,30 @@ export class Disputes {
     return null;
   }
 
-  #evaluate(claim: Testimony): Verdict {
-    const { sid, verifiers, witness } = this.#host;
+  #evaluate(claim: DigestReport): Verdict {
+    const { sid, verifiers, digestEvidence } = this.#host;
     // The `standing` of the members on each side, by sid.
-    const forLeader = new Map(isIndependent(witness, claim) ? [[sid, witness.standing]] : []);
+    const forLeader = new Map(
+      isIndependent(digestEvidence, claim) ? [[sid, digestEvidence.standing]] : [],
+    );
     const forFollower = new Map<number, number>();
     const heard = new Set([sid]);
     for (const handler of this.#handlers.values()) {
       if (handler.isObserver || !handler.isForwarded) continue;
-      const said = this.#hear(handler, claim);
-      if (said !== null || !handler.has(Since.DIGEST_CHECK)) heard.add(handler.sid);
-      const isWitness = said?.opinion === Opinion.AGREES && isIndependent(said, claim);
-      if (isWitness) forLeader.set(handler.sid, said.standing);
-      if (said?.opinion === Opinion.DIFFERS && isSameClaim(said, claim))
-        forFollower.set(handler.sid, said.standing);
+      const reported = this.#hear(handler, claim);
+      if (reported !== null || !handler.has(Since.DIGEST_CHECK)) heard.add(handler.sid);
+      const isCorroborating =
+        reported?.comparison === DigestComparison.MATCHES && isIndependent(reported, claim);
+      if (isCorroborating) forLeader.set(handler.sid, reported.standing);
+      if (reported?.comparison === DigestComparison.DIFFERS && isSameClaim(reported, claim))
+        forFollower.set(handler.sid, reported.standing);
     }
     if (hasQuorumOfAll(verifiers, (one) => forLeader.has(one))) return 'follower';
     if (hasQuorumOfAll(verifiers, (one) => forFollower.has(one))) return 'leader';
     if (!verifiers.every(({ voters }) => voters.every((one) => heard.has(one)))) return 'open';
     if (claim.standing < 0) return 'open';
     const [ours, theirs] = [
-      Math.max(witness.standing, ...forLeader.values()),
+      Math.max(digestEvidence.standing, ...forLeader.values()),
       Math.max(...forFollower.values()),
     ];
     if (theirs > ours) return 'leader';
@@ -117,17 +120,17 @@ export class Disputes {
    * An agreement from before the mismatch proves nothing, so the follower is asked again. That
    * includes an agreement on the claimant's own tree, from which the leader has since diverged.
    */
-  #hear(handler: LearnerHandler, claim: Testimony): Testimony | null {
-    const { testimony } = handler;
-    if (testimony === null) return null;
-    const isEarlier = testimony.zxid < claim.zxid || isSameClaim(testimony, claim);
-    if (!isEarlier || testimony.opinion === Opinion.DIFFERS) return testimony;
+  #hear(handler: LearnerHandler, claim: DigestReport): DigestReport | null {
+    const { report } = handler;
+    if (report === null) return null;
+    const isEarlier = report.zxid < claim.zxid || isSameClaim(report, claim);
+    if (!isEarlier || report.comparison === DigestComparison.DIFFERS) return report;
     if (handler.state === 'broadcast') {
-      handler.testimony = null;
+      handler.report = null;
       // A follower that is ahead of our commits could not compare.
       this.#owner.onSync(handler, () => {
-        const { lastProcessedZxid, witness } = this.#host;
-        handler.send(OwnPacket.DIGEST, lastProcessedZxid, encodeTestimony(witness));
+        const { lastProcessedZxid, digestEvidence } = this.#host;
+        handler.send(OwnPacket.DIGEST, lastProcessedZxid, encodeDigestReport(digestEvidence));
       });
     }
     return null;
@@ -137,7 +140,7 @@ export class Disputes {
 /**
  * Followers that refused a snapshot are at different zxids, and share only the divergence point.
  */
-function isSameClaim(a: Testimony, b: Testimony): boolean {
+function isSameClaim(a: DigestReport, b: DigestReport): boolean {
   if (a.zxid === b.zxid) return isSameDigest(a, b);
   return a.standing < 0 && b.standing < 0 && a.agreed.zxid === b.agreed.zxid;
 }

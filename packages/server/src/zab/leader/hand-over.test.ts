@@ -27,7 +27,7 @@ function ensemble(): Ensemble {
   const three = fixture.join(3, 0);
   fixture.ack(three, z(1, 0));
   three.takeHex();
-  fixture.host.takeDeeds();
+  fixture.host.takeCalls();
   fixture.host.now += SETTLED_MS;
   return { fixture, two, three };
 }
@@ -58,17 +58,17 @@ describe('a leader that transfers leadership', () => {
     fixture.after(1);
     fixture.packet(two, OwnPacket.READY, zxid);
     fixture.after(1);
-    assert.deepEqual(fixture.host.takeDeeds(), [], 'it waits for the one that is to lead');
+    assert.deepEqual(fixture.host.takeCalls(), [], 'it waits for the one that is to lead');
     fixture.packet(three, OwnPacket.READY, zxid);
     fixture.after(1);
-    assert.deepEqual(fixture.host.takeDeeds(), ['draining']);
+    assert.deepEqual(fixture.host.takeCalls(), ['draining']);
     commit(fixture, [two], zxid);
     fixture.after(1);
-    assert.deepEqual(fixture.host.takeDeeds(), [`commit ${zxidToHex(zxid)}`]);
+    assert.deepEqual(fixture.host.takeCalls(), [`commit ${zxidToHex(zxid)}`]);
     fixture.ack(three, zxid);
     fixture.after(1);
     const reason = 'leave: transferred leadership to 3';
-    assert.deepEqual(fixture.host.takeDeeds(), [`hand over to 3 at ${zxidToHex(zxid)}`, reason]);
+    assert.deepEqual(fixture.host.takeCalls(), [`hand over to 3 at ${zxidToHex(zxid)}`, reason]);
     for (const link of [two, three]) {
       assert.deepEqual(told(link).slice(-2), [`COMMIT ${zxidToHex(zxid)}`, handOver(3, zxid)]);
       assert.notEqual(link.finishedFor, null);
@@ -105,7 +105,7 @@ describe('a leader that transfers leadership', () => {
     const alone = ensemble();
     assert.equal(alone.fixture.leader.handOver(1), null);
     alone.fixture.after(1);
-    assert.deepEqual(alone.fixture.host.takeDeeds(), [
+    assert.deepEqual(alone.fixture.host.takeCalls(), [
       'draining',
       `hand over to 1 at ${zxidToHex(z(1, 0))}`,
       'leave: transferred leadership to 1',
@@ -121,10 +121,10 @@ describe('a leader that transfers leadership', () => {
     fixture.packet(three, OwnPacket.READY, 0);
     fixture.after(1);
     fixture.packet(two, PacketType.REQUEST, 0, request('61'));
-    assert.deepEqual(fixture.host.takeDeeds(), ['draining']);
+    assert.deepEqual(fixture.host.takeCalls(), ['draining']);
     fixture.leader.onLearnerClosed(three);
     fixture.after(1);
-    assert.deepEqual(fixture.host.takeDeeds(), [
+    assert.deepEqual(fixture.host.takeCalls(), [
       'gone 3',
       'leading on',
       'request of 2: 0.5 6 1 a ',
@@ -132,7 +132,7 @@ describe('a leader that transfers leadership', () => {
     assert.equal(fixture.leader.isHandingOver, false);
     assert.match(fixture.host.warnings.at(-1) ?? '', /transfer to server 3: 3 disconnected/);
     commit(fixture, [two], zxid);
-    assert.deepEqual(fixture.host.takeDeeds(), [`commit ${zxidToHex(zxid)}`]);
+    assert.deepEqual(fixture.host.takeCalls(), [`commit ${zxidToHex(zxid)}`]);
   });
 
   it('queues up to the in-flight limit of its learners, and keeps leading beyond that', () => {
@@ -144,11 +144,11 @@ describe('a leader that transfers leadership', () => {
     fixture.after(1);
     const large = new Uint8Array(1 << 20);
     for (let count = 0; count < 20; count++) fixture.packet(two, PacketType.REQUEST, 0, large);
-    assert.deepEqual(fixture.host.takeDeeds(), ['draining']);
-    fixture.host.onLearnerRequest = ({ sid }) => fixture.host.deeds.push(`request of ${sid}`);
+    assert.deepEqual(fixture.host.takeCalls(), ['draining']);
+    fixture.host.onLearnerRequest = ({ sid }) => fixture.host.calls.push(`request of ${sid}`);
     fixture.packet(two, PacketType.REQUEST, 0, large);
     const requests = Array.from({ length: 21 }, () => 'request of 2');
-    assert.deepEqual(fixture.host.takeDeeds(), ['leading on', ...requests]);
+    assert.deepEqual(fixture.host.takeCalls(), ['leading on', ...requests]);
   });
 
   it('keeps leading if the successor is not ready, or the last commits do not complete', () => {
@@ -159,13 +159,13 @@ describe('a leader that transfers leadership', () => {
     assert.equal(fixture.leader.isHandingOver, true);
     fixture.after(1);
     assert.equal(fixture.leader.isHandingOver, false);
-    assert.deepEqual(fixture.host.takeDeeds(), [], 'nothing ever stood still');
+    assert.deepEqual(fixture.host.takeCalls(), [], 'nothing ever stood still');
     fixture.leader.handOver(3);
     fixture.propose();
     fixture.packet(three, OwnPacket.READY, 0);
     fixture.after(1);
     fixture.after(1000);
-    assert.deepEqual(fixture.host.takeDeeds(), ['draining', 'leading on']);
+    assert.deepEqual(fixture.host.takeCalls(), ['draining', 'leading on']);
   });
 
   it('waits a moment for a learner that is being synchronised', () => {
@@ -173,16 +173,16 @@ describe('a leader that transfers leadership', () => {
     fixture.leader.onLearnerClosed(two);
     const again = fixture.join(2, 0);
     again.takeHex();
-    fixture.host.takeDeeds();
+    fixture.host.takeCalls();
     fixture.leader.handOver(3);
     fixture.packet(three, OwnPacket.READY, 0);
     fixture.after(1);
-    assert.deepEqual(fixture.host.takeDeeds(), []);
+    assert.deepEqual(fixture.host.takeCalls(), []);
     fixture.ack(again, z(1, 0));
     fixture.after(SETTLED_MS - 1);
-    assert.deepEqual(fixture.host.takeDeeds(), [], 'it says which clients it has kept');
+    assert.deepEqual(fixture.host.takeCalls(), [], 'it says which clients it has kept');
     fixture.after(1);
-    assert.deepEqual(fixture.host.takeDeeds().slice(0, 1), ['draining']);
+    assert.deepEqual(fixture.host.takeCalls().slice(0, 1), ['draining']);
     assert.deepEqual(told(again).slice(-1), [handOver(3, z(1, 0))]);
   });
 
@@ -208,16 +208,16 @@ describe('a leader that transfers leadership', () => {
     const java = fixture.javaHello(4);
     fixture.ackEpoch(java, 0, 0);
     fixture.ack(java, z(1, 0));
-    fixture.host.takeDeeds();
+    fixture.host.takeCalls();
     java.takeHex();
     const zxid = fixture.propose();
     assert.deepEqual(told(java).length, 1);
     assert.equal(fixture.leader.drainAway(), true);
     fixture.after(1);
-    assert.deepEqual(fixture.host.takeDeeds(), ['draining']);
+    assert.deepEqual(fixture.host.takeCalls(), ['draining']);
     commit(fixture, [two], zxid);
     fixture.after(1);
-    assert.deepEqual(fixture.host.takeDeeds().slice(-1), ['leave: all proposals are committed']);
+    assert.deepEqual(fixture.host.takeCalls().slice(-1), ['leave: all proposals are committed']);
     assert.deepEqual(told(java), [`COMMIT ${zxidToHex(zxid)}`], 'nothing that it does not know');
     assert.notEqual(java.finishedFor, null);
   });
@@ -232,7 +232,7 @@ describe('a leader that transfers leadership', () => {
     fixture.packet(three, OwnPacket.READY, 0);
     fixture.after(SETTLED_MS);
     fixture.after(1);
-    assert.deepEqual(fixture.host.takeDeeds().slice(-1), ['leave: transferred leadership to 3']);
+    assert.deepEqual(fixture.host.takeCalls().slice(-1), ['leave: transferred leadership to 3']);
     assert.deepEqual(told(three).slice(-1), [handOver(3, z(1, 0))]);
     assert.deepEqual(told(java), []);
     assert.notEqual(java.finishedFor, null);
@@ -259,7 +259,7 @@ describe('a leader whose learner has kept its client connections', () => {
     for (const lo of ['8', '9']) {
       fixture.packet(two, OwnPacket.KEPT_SESSION, ZXID_NONE, bytesOf(`000000070000000${lo}`));
     }
-    assert.deepEqual(fixture.host.takeDeeds(), ['kept by 2: 7.8', 'kept by 2: 7.9']);
+    assert.deepEqual(fixture.host.takeCalls(), ['kept by 2: 7.8', 'kept by 2: 7.9']);
     assert.deepEqual(told(two), [
       `REVALIDATE ${zxidToHex(ZXID_NONE)} 000000070000000801`,
       `REVALIDATE ${zxidToHex(ZXID_NONE)} 000000070000000900`,
@@ -281,7 +281,7 @@ function brief(
     const java = fixture.javaHello(javaSid);
     fixture.ackEpoch(java, 0, 0);
     fixture.ack(java, z(1, 0));
-    fixture.host.takeDeeds();
+    fixture.host.takeCalls();
   }
   fixture.host.now += SETTLED_MS;
   const step = (): void => {
@@ -292,7 +292,7 @@ function brief(
 }
 
 const ends = (fixture: LeaderFixture): string[] =>
-  fixture.host.takeDeeds().filter((deed) => !deed.startsWith('commit'));
+  fixture.host.takeCalls().filter((deed) => !deed.startsWith('commit'));
 
 describe('an epoch that runs out of zxids', () => {
   it('ends with a leadership transfer to the same leader while a quarter of them is left', () => {
@@ -337,7 +337,7 @@ function learner(): LearnerFixture {
   fixture.hear(PacketType.COMMIT, z(2, 1));
   fixture.learner.onSynced(z(2, 1));
   fixture.link.take();
-  fixture.host.takeDeeds();
+  fixture.host.takeCalls();
   return fixture;
 }
 
@@ -351,7 +351,7 @@ describe('a learner whose leader transfers leadership', () => {
   it('prepares to lead when the leader requests it', () => {
     const fixture = learner();
     fixture.hear(OwnPacket.PREPARE, z(2, 1));
-    assert.deepEqual(fixture.host.takeDeeds(), ['prepare to lead']);
+    assert.deepEqual(fixture.host.takeCalls(), ['prepare to lead']);
     assert.deepEqual(fixture.link.take(), [own(OwnPacket.READY, z(2, 1))]);
     assert.equal(fixture.learner.phase, 'broadcast');
   });
@@ -359,7 +359,7 @@ describe('a learner whose leader transfers leadership', () => {
   it('switches to the next leader', () => {
     const fixture = learner();
     fixture.hear(OwnPacket.HAND_OVER, z(2, 1), sidData(7));
-    assert.deepEqual(fixture.host.takeDeeds(), [
+    assert.deepEqual(fixture.host.takeCalls(), [
       `hand over to 7 at ${zxidToHex(z(2, 1))}`,
       'leave: the leader is transferring leadership to 7',
     ]);
@@ -370,7 +370,7 @@ describe('a learner whose leader transfers leadership', () => {
     const fixture = new LearnerFixture();
     fixture.serve();
     fixture.hear(OwnPacket.HAND_OVER, z(2, 0), sidData(7));
-    assert.deepEqual(fixture.host.takeDeeds(), [
+    assert.deepEqual(fixture.host.takeCalls(), [
       `hand over to 7 at ${zxidToHex(0)}`,
       'leave: the leader is transferring leadership to 7',
     ]);
@@ -392,26 +392,26 @@ describe('a learner whose leader transfers leadership', () => {
       [short, /HAND_OVER is too short/],
       [empty, /HAND_OVER is too short/],
     ] as const) {
-      const deeds = fixture.host.takeDeeds();
-      assert.equal(deeds.length, 1, deeds.join());
-      assert.match(deeds[0] ?? '', why);
-      assert.match(deeds[0] ?? '', /^leave: /);
+      const calls = fixture.host.takeCalls();
+      assert.equal(calls.length, 1, calls.join());
+      assert.match(calls[0] ?? '', why);
+      assert.match(calls[0] ?? '', /^leave: /);
     }
   });
 
   it('learns which session has moved, and requests the leadership itself', () => {
     const fixture = learner();
     fixture.hear(OwnPacket.SESSION_MOVED, 0, bytesOf('0000000700000008'));
-    assert.deepEqual(fixture.host.takeDeeds(), ['moved 7.8']);
+    assert.deepEqual(fixture.host.takeCalls(), ['moved 7.8']);
     fixture.learner.handOver?.requestLeadership();
     assert.deepEqual(fixture.link.take(), [own(OwnPacket.REQUEST_LEADERSHIP, 0)]);
     fixture.hear(OwnPacket.SESSION_MOVED, 0, bytesOf('00000007'));
-    assert.match(fixture.host.takeDeeds().join(), /leave: .*SESSION_MOVED is too short/);
+    assert.match(fixture.host.takeCalls().join(), /leave: .*SESSION_MOVED is too short/);
   });
 
   it('disconnects from a leader that sends a packet that only learners may send', () => {
     const fixture = learner();
     fixture.hear(OwnPacket.READY, 0);
-    assert.match(fixture.host.takeDeeds().join(), /leave: .*only a leader accepts/);
+    assert.match(fixture.host.takeCalls().join(), /leave: .*only a leader accepts/);
   });
 });

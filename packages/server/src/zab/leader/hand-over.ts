@@ -165,7 +165,7 @@ export class HandOver {
     if (this.#stage === 'preparing' && isPrepared) this.#drain();
     if (this.#stage === 'draining' && this.#owner.isDrained && (isPrepared || !this.#isHurried)) {
       if (successor === null || successor.ackedZxid >= this.#owner.lastProposed) {
-        this.#tellAll();
+        this.#notifyAll();
         return;
       }
     }
@@ -237,7 +237,7 @@ export class HandOver {
     this.#host.onDraining(true);
   }
 
-  #tellAll(): void {
+  #notifyAll(): void {
     const successorSid = this.#successorSid;
     const isAnnounced = successorSid !== NOBODY;
     this.#stage = 'over';

@@ -78,7 +78,7 @@ test('an aborted snapshot closes the connection of the learner', () => {
   fixture.host.snapshotFails = true;
   const link = fixture.join(3, 0);
   assert.equal(link.closedFor, 'its snapshot was aborted');
-  assert.deepEqual(fixture.host.takeDeeds(), ['snapshot closed', 'gone 3']);
+  assert.deepEqual(fixture.host.takeCalls(), ['snapshot closed', 'gone 3']);
 });
 
 test('a proposal is committed by a quorum, in order, whatever order the ACKs come in', () => {
@@ -94,15 +94,15 @@ test('a proposal is committed by a quorum, in order, whatever order the ACKs com
     'PROPOSAL 100000003 c',
   ]);
   fixture.ack(two, zxids[0] as number);
-  assert.deepEqual(fixture.host.takeDeeds(), [], 'our own disk has not said so');
+  assert.deepEqual(fixture.host.takeCalls(), [], 'our own disk has not said so');
   fixture.ack(two, zxids[1] as number);
   fixture.leader.broadcast?.onSynced(zxids[1] as number);
-  assert.deepEqual(fixture.host.takeDeeds(), ['commit 100000001', 'commit 100000002']);
+  assert.deepEqual(fixture.host.takeCalls(), ['commit 100000001', 'commit 100000002']);
   assert.deepEqual(two.take(), ['COMMIT 100000001', 'COMMIT 100000002']);
   fixture.ack(two, zxids[2] as number);
   fixture.ack(three, zxids[2] as number);
   assert.deepEqual(
-    fixture.host.takeDeeds(),
+    fixture.host.takeCalls(),
     ['commit 100000003'],
     'two followers are a quorum too',
   );
@@ -126,12 +126,12 @@ test('ACKs from observers or non-members, of e:0 or of committed zxids are not c
   assert.deepEqual(stranger.take(), ['PROPOSAL 100000001 a'], 'it is led like a follower');
   assert.deepEqual(observer.take(), []);
   fixture.leader.broadcast?.onSynced(zxid);
-  assert.deepEqual(fixture.host.takeDeeds(), []);
+  assert.deepEqual(fixture.host.takeCalls(), []);
   fixture.ack(two, zxid);
-  assert.deepEqual(fixture.host.takeDeeds(), ['commit 100000001']);
+  assert.deepEqual(fixture.host.takeCalls(), ['commit 100000001']);
   assert.deepEqual(observer.take(), ['INFORM 100000001 a']);
   fixture.ack(two, zxid);
-  assert.deepEqual(fixture.host.takeDeeds(), []);
+  assert.deepEqual(fixture.host.takeCalls(), []);
   fixture.ack(two, zxid + 1);
   assert.match(String(two.closedFor), /never sent/);
 });
@@ -142,7 +142,7 @@ test('S6: a learner may acknowledge current-epoch transactions that it received 
   const zxid = fixture.propose('a');
   fixture.leader.broadcast?.onSynced(zxid);
   fixture.ack(two, zxid);
-  assert.deepEqual(fixture.host.takeDeeds(), ['commit 100000001']);
+  assert.deepEqual(fixture.host.takeCalls(), ['commit 100000001']);
   const three = fixture.javaHello(3);
   fixture.ackEpoch(three, 0, 0);
   fixture.ack(three, zxid);
@@ -161,11 +161,11 @@ test('a proposal needs a quorum of the committed and of the proposed configurati
   const zxid = fixture.propose();
   fixture.leader.broadcast?.onSynced(zxid);
   fixture.ack(two, zxid);
-  assert.deepEqual(fixture.host.takeDeeds(), []);
+  assert.deepEqual(fixture.host.takeCalls(), []);
   const joiner = fixture.join(5, z(1, 0));
   fixture.ack(joiner, z(1, 0));
   fixture.ack(joiner, zxid);
-  assert.deepEqual(fixture.host.takeDeeds(), ['commit 100000001']);
+  assert.deepEqual(fixture.host.takeCalls(), ['commit 100000001']);
 });
 
 test('a follower that rejoins with an outstanding proposal keeps it, and its ACK counts', () => {
@@ -182,9 +182,9 @@ test('a follower that rejoins with an outstanding proposal keeps it, and its ACK
   ]);
   fixture.ack(again, z(1, 0));
   assert.deepEqual(again.take(), [], 'its clients must not see what is not committed');
-  fixture.host.takeDeeds();
+  fixture.host.takeCalls();
   fixture.leader.broadcast?.onSynced(zxids[1] as number);
-  assert.deepEqual(fixture.host.takeDeeds(), ['commit 100000001']);
+  assert.deepEqual(fixture.host.takeCalls(), ['commit 100000001']);
   assert.deepEqual(again.take().slice(0, 2), ['UPTODATE ffffffffffffffff', 'COMMIT 100000001']);
 });
 
@@ -203,16 +203,16 @@ test('the ACK of a follower that loses a proposal when it rejoins no longer coun
   again.rawBytes = 18;
   const packets = again.take().map((line) => line.split(' ')[0]);
   assert.deepEqual(packets, ['LEADERINFO', 'SNAP', 'body', 'PROPOSAL', 'NEWLEADER']);
-  fixture.host.takeDeeds();
+  fixture.host.takeCalls();
   fixture.leader.broadcast?.onSynced(zxid);
   assert.deepEqual(
-    fixture.host.takeDeeds(),
+    fixture.host.takeCalls(),
     [],
     'its first ACK is of a disk that it no longer has',
   );
   fixture.ack(again, z(1, 0));
   fixture.ack(again, zxid);
-  assert.deepEqual(fixture.host.takeDeeds(), ['commit 100000001']);
+  assert.deepEqual(fixture.host.takeCalls(), ['commit 100000001']);
 });
 
 test('the ACKs of a follower count only up to the zxid with which it rejoins', () => {
@@ -224,12 +224,12 @@ test('the ACKs of a follower count only up to the zxid with which it rejoins', (
   fixture.leader.onLearnerClosed(two);
   // The follower's disk was rolled back, for example to a backup.
   const again = fixture.join(2, first);
-  fixture.host.takeDeeds();
+  fixture.host.takeCalls();
   fixture.leader.broadcast?.onSynced(second);
-  assert.deepEqual(fixture.host.takeDeeds(), ['commit 100000001']);
+  assert.deepEqual(fixture.host.takeCalls(), ['commit 100000001']);
   fixture.ack(again, z(1, 0));
   fixture.ack(again, second);
-  assert.deepEqual(fixture.host.takeDeeds(), ['commit 100000002']);
+  assert.deepEqual(fixture.host.takeCalls(), ['commit 100000002']);
 });
 
 test('a second server with the same id is refused while the first is synced and responds', () => {

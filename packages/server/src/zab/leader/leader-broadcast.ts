@@ -13,7 +13,7 @@ import { counterOf, epochOf, makeZxid, utf8Encode } from '@zabra/protocol';
 import { Since } from '../declaration.ts';
 import { OwnPacket } from '../own-packets.ts';
 import type { Proposal } from '../proposal.ts';
-import { encodeTestimony, hasDigest } from '../testimony.ts';
+import { encodeDigestReport, hasDigest } from '../digest-report.ts';
 import type { CommitHost, LoggerHost, StateHost, StorageHost, TimingHost } from '../zab-host.ts';
 import { Backlog } from './backlog.ts';
 import { Confirmations } from './confirmations.ts';
@@ -134,19 +134,22 @@ export class LeaderBroadcast {
     }
     const kind = this.#sync.begin(handler, committedLog, processed, lastProposed);
     if (kind === null || kind === 'search') return false;
-    const { witness } = this.#host;
-    if (handler.has(Since.DIGEST_CHECK) && hasDigest(witness)) {
-      handler.send(OwnPacket.DIGEST, processed, encodeTestimony(witness));
+    const { digestEvidence } = this.#host;
+    if (handler.has(Since.DIGEST_CHECK) && hasDigest(digestEvidence)) {
+      handler.send(OwnPacket.DIGEST, processed, encodeDigestReport(digestEvidence));
     }
-    if (kind === 'DIFF') handler.keptZxid = handler.lastZxid;
+    if (kind === 'DIFF') handler.diffBaseZxid = handler.lastZxid;
     // Discard its ACKs for proposals that it has lost or is about to lose. They are resent below.
-    this.#proposals.limitAcks(handler.sid, handler.keptZxid);
+    this.#proposals.limitAcks(handler.sid, handler.diffBaseZxid);
     // An uncommitted reconfiguration is sent after UPTODATE, as if it had been proposed later.
     // Apache learners treat the configuration in NEWLEADER as committed and forget earlier ones.
-    const proposedZxid = Math.max(Math.min(lastProposed, this.#reconfigZxid - 1), handler.keptZxid);
+    const proposedZxid = Math.max(
+      Math.min(lastProposed, this.#reconfigZxid - 1),
+      handler.diffBaseZxid,
+    );
     const sentZxid = handler.isObserver ? lastCommitted : proposedZxid;
     for (const proposal of this.#proposals.outstanding()) {
-      if (proposal.zxid > handler.keptZxid && proposal.zxid <= sentZxid) {
+      if (proposal.zxid > handler.diffBaseZxid && proposal.zxid <= sentZxid) {
         handler.sendProposal(proposal);
       }
     }
@@ -188,7 +191,7 @@ export class LeaderBroadcast {
    * transactions that it keeps are committed. Until then, its clients could see uncommitted data.
    */
   onAckNewLeader(handler: LearnerHandler): void {
-    if (epochOf(handler.keptZxid) === this.#epoch) this.onAck(handler, handler.keptZxid);
+    if (epochOf(handler.diffBaseZxid) === this.#epoch) this.onAck(handler, handler.diffBaseZxid);
     if (handler.earlyAckZxid >= 0) this.onAck(handler, handler.earlyAckZxid);
     this.completeSync(handler);
   }
@@ -196,7 +199,7 @@ export class LeaderBroadcast {
   /** Sends UPTODATE if it is due. */
   completeSync(handler: LearnerHandler): void {
     if (handler.state !== 'acked' || this.#owner.isOver) return;
-    if (handler.keptZxid > this.#proposals.lastCommitted) return;
+    if (handler.diffBaseZxid > this.#proposals.lastCommitted) return;
     handler.sendUpToDate(this.#host.nowMs());
   }
 

@@ -46,7 +46,7 @@ export class LeaderDiscovery {
   readonly #refused = new Set<number>();
   /** Members without a history. */
   readonly #empty = new Set<number>();
-  #isLossTold = false;
+  #isLossLogged = false;
   /** The token of the disk write that the stage is waiting for, or 0. */
   #token = 0;
   /** Our history at the start of the term, captured before any learner is compared with it. */
@@ -183,8 +183,9 @@ export class LeaderDiscovery {
     if (!this.#acked.has(this.#host.sid)) return;
     if (!hasQuorumOfAll(this.#host.verifiers, (sid) => this.#acked.has(sid))) return;
     if (this.#isHistoryLost) {
-      if (!this.#isLossTold) this.#host.log('error', 'Leader', `Cannot lead: ${MOST_VOLUMES_LOST}`);
-      this.#isLossTold = true;
+      if (!this.#isLossLogged)
+        this.#host.log('error', 'Leader', `Cannot lead: ${MOST_VOLUMES_LOST}`);
+      this.#isLossLogged = true;
       return;
     }
     this.#enter('syncing-log');

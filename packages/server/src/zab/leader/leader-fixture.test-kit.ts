@@ -94,7 +94,7 @@ export class LeaderFixture {
     this.stored();
     this.ack(link, this.epochStart);
     link.take();
-    this.host.takeDeeds();
+    this.host.takeCalls();
     storage.takeAsked();
     return link;
   }

@@ -4,7 +4,7 @@
  */
 
 import type { EnsembleConfig } from '../ensemble-config.ts';
-import type { Hearing } from '../hearing.ts';
+import type { LearnerLease } from '../learner-lease.ts';
 import type { PacketLink } from '../links.ts';
 import type { ForwardedRequest } from '../packet.ts';
 import type { QuorumVerifier } from '../quorum-verifier.ts';
@@ -80,7 +80,7 @@ export interface SessionClaim {
 export interface LearnerOwner {
   readonly sid: number;
   readonly link: PacketLink;
-  readonly hearing: Hearing;
+  readonly lease: LearnerLease;
 }
 
 /** Handles the requests and the session activity that learners forward. */
@@ -108,7 +108,7 @@ export interface ForwardingHost {
    * client has reconnected after the claim's zxid or, for ZXID_NONE, another server has claimed
    * it in this term. `answer` is called, now or later, with the result.
    */
-  onKeptSession(
+  onSessionClaim(
     learner: LearnerOwner,
     sessionHi: number,
     sessionLo: number,

@@ -34,7 +34,7 @@ test('the first leader of three counts itself only after its state is on disk', 
   const fixture = new LeaderFixture();
   const { host } = fixture;
   fixture.leader.onLearnerClosed(fixture.connect());
-  assert.deepEqual(host.takeDeeds(), ['gone -1']);
+  assert.deepEqual(host.takeCalls(), ['gone -1']);
   assert.equal(fixture.leader.epoch, -1);
   const link = fixture.hello(2);
   assert.equal(fixture.leader.epoch, 1);
@@ -49,9 +49,9 @@ test('the first leader of three counts itself only after its state is on disk', 
   assert.equal(fixture.leader.phase, 'synchronization');
   assert.deepEqual(link.take(), ['DIFF 0', 'NEWLEADER 100000000 cfg']);
   fixture.ack(link, z(1, 0));
-  assert.deepEqual(host.takeDeeds(), [], 'its own ACK waits for currentEpoch');
+  assert.deepEqual(host.takeCalls(), [], 'its own ACK waits for currentEpoch');
   fixture.stored();
-  assert.deepEqual(host.takeDeeds(), ['established 1']);
+  assert.deepEqual(host.takeCalls(), ['established 1']);
   assert.deepEqual(link.take(), ['UPTODATE ffffffffffffffff']);
   assert.equal(fixture.leader.phase, 'broadcast');
 });
@@ -64,9 +64,9 @@ test('a lone voter is its own quorum', () => {
   for (let step = 0; step < 3; step++) fixture.stored();
   assert.equal(fixture.leader.established, true);
   const zxid = fixture.propose();
-  fixture.host.takeDeeds();
+  fixture.host.takeCalls();
   fixture.leader.broadcast?.onSynced(zxid);
-  assert.deepEqual(fixture.host.takeDeeds(), ['commit 100000001']);
+  assert.deepEqual(fixture.host.takeCalls(), ['commit 100000001']);
 });
 
 test('the new epoch is one more than the highest accepted epoch reported by a member', () => {
@@ -116,7 +116,7 @@ test('a leader does not start if no epoch number is left', () => {
   const fixture = new LeaderFixture();
   fixture.host.storage.acceptedEpoch = EPOCH_MAX;
   assert.equal(fixture.leader.phase, 'over');
-  assert.match(fixture.host.takeDeeds().join(), /leave: the epoch has reached its maximum/);
+  assert.match(fixture.host.takeCalls().join(), /leave: the epoch has reached its maximum/);
 });
 
 test('a learner that is ahead is refused until there is a quorum, and accepted afterwards', () => {
@@ -150,11 +150,11 @@ test('a leader steps down immediately if too many members are ahead of it', () =
   const fixture = new LeaderFixture();
   const [two, three] = [fixture.hello(2, 3), fixture.hello(3, 3)];
   fixture.stored();
-  fixture.host.takeDeeds();
+  fixture.host.takeCalls();
   fixture.ackEpoch(two, 3, z(3, 4));
   assert.equal(fixture.leader.isOver, false, 'another may be less far');
   fixture.ackEpoch(three, 3, z(3, 4));
-  assert.match(fixture.host.takeDeeds().join(), /leave: too many members are ahead of this server/);
+  assert.match(fixture.host.takeCalls().join(), /leave: too many members are ahead of this server/);
 });
 
 test('requests, sessions and touches from learners reach the server intact', () => {
@@ -177,7 +177,7 @@ test('requests, sessions and touches from learners reach the server intact', () 
   }
   fixture.answer(two, w.toBytes());
   fixture.packet(two, 99, 0, null);
-  assert.deepEqual(fixture.host.takeDeeds(), [
+  assert.deepEqual(fixture.host.takeCalls(), [
     'request of 2: 5.1 77 1 body ip:127.0.0.1',
     'revalidate of 2: 5.1',
     'revalidate of 2: 5.2',
@@ -228,10 +228,10 @@ test('pings are sent at their interval, and a leader without a quorum steps down
   }
   assert.equal(two.take().filter((line) => line.startsWith('PING 100000001')).length, 6);
   fixture.leader.onLearnerClosed(two);
-  fixture.host.takeDeeds();
+  fixture.host.takeCalls();
   fixture.after(50);
   fixture.after(50);
-  assert.deepEqual(fixture.host.takeDeeds(), ['leave: a quorum of followers no longer answers']);
+  assert.deepEqual(fixture.host.takeCalls(), ['leave: a quorum of followers no longer answers']);
   assert.equal(fixture.leader.phase, 'over');
 });
 
@@ -241,10 +241,10 @@ test('a voter that joined as an observer does not count toward the quorum of the
   const three = fixture.join(3, z(1, 0), PacketType.OBSERVERINFO);
   fixture.ack(three, z(1, 0));
   fixture.leader.onLearnerClosed(two);
-  fixture.host.takeDeeds();
+  fixture.host.takeCalls();
   fixture.after(50);
   fixture.after(50);
-  assert.deepEqual(fixture.host.takeDeeds(), ['leave: a quorum of followers no longer answers']);
+  assert.deepEqual(fixture.host.takeCalls(), ['leave: a quorum of followers no longer answers']);
 });
 
 test('a follower that is being synchronised counts as live for initLimit and syncLimit', () => {
@@ -253,10 +253,10 @@ test('a follower that is being synchronised counts as live for initLimit and syn
   fixture.leader.onLearnerClosed(two);
   const again = fixture.hello(2);
   fixture.host.limits.initLimitTicks = 100;
-  fixture.host.takeDeeds();
+  fixture.host.takeCalls();
   fixture.after(1400);
   fixture.after(100);
-  assert.deepEqual(fixture.host.takeDeeds(), [
+  assert.deepEqual(fixture.host.takeCalls(), [
     'gone 2',
     'leave: a quorum of followers no longer answers',
   ]);
@@ -326,9 +326,9 @@ test('each phase before broadcast times out after initLimit, and the leader step
     step(fixture);
     fixture.after(fixture.leader.epoch < 0 ? 100 : 1000);
     assert.equal(fixture.leader.isOver, false);
-    fixture.host.takeDeeds();
+    fixture.host.takeCalls();
     fixture.after(1);
-    assert.match(fixture.host.takeDeeds().join(), wanted);
+    assert.match(fixture.host.takeCalls().join(), wanted);
   }
 });
 
@@ -341,7 +341,7 @@ test('stop closes every learner, and later inputs do nothing', () => {
   fixture.leader.broadcast?.onSynced(z(1, 1));
   fixture.stored();
   fixture.after(100_000);
-  assert.deepEqual(fixture.host.takeDeeds(), []);
+  assert.deepEqual(fixture.host.takeCalls(), []);
   assert.equal(fixture.connect().closedFor, 'the leader is stepping down');
 });
 
@@ -382,7 +382,7 @@ test('a leader waits for a member that accepted a later epoch, then transfers le
   assert.equal(fixture.leader.isOver, false, 'a stranger never ends a reign');
   fixture.hello(3, 2);
   fixture.after(400);
-  assert.match(fixture.host.takeDeeds().join(), /outgrown by 2,.*hand over to 1 /);
+  assert.match(fixture.host.takeCalls().join(), /outgrown by 2,.*hand over to 1 /);
 });
 
 test('a history from a later epoch is treated as foreign, and the leader keeps leading', () => {

@@ -140,7 +140,7 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
     const handler = this.#connections.onPacket(link);
     if (handler === undefined || this.isOver) return;
     if (packet.type === OwnPacket.DIGEST && handler.isForwarded) {
-      this.#disputes.onTestimony(handler, packet);
+      this.#disputes.onDigestReport(handler, packet);
       return;
     }
     switch (handler.state) {

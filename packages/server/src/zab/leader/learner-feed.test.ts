@@ -210,10 +210,10 @@ test('a transfer passes over a follower that lags, and tells it after its last c
   fixture.stores(1);
   fixture.host.now += 101;
   fixture.stores(1);
-  fixture.host.takeDeeds();
+  fixture.host.takeCalls();
   assert.equal(fixture.leader.handOver(-1), null);
   fixture.packet(fixture.two, OwnPacket.READY, z(5));
   fixture.leader.tick();
-  assert.ok(fixture.host.deeds.includes(`hand over to 2 at ${zxidToHex(z(5))}`));
+  assert.ok(fixture.host.calls.includes(`hand over to 2 at ${zxidToHex(z(5))}`));
   assert.match(fixture.take(), /^PROPOSAL 5, COMMIT 5, [^,]+$/);
 });

@@ -34,7 +34,7 @@ export interface FedLearner {
   readonly link: PacketLink;
   readonly isObserver: boolean;
   readonly acknowledges: boolean;
-  readonly keptZxid: number;
+  readonly diffBaseZxid: number;
   readonly ackedZxid: number;
   readonly reportedZxid: number;
   readonly traffic: { sent: number };
@@ -137,12 +137,12 @@ export class LearnerFeed {
     if (proposal === null) return false;
     const bytes = weightOf(proposal);
     if (!isLast && !this.window.admits(bytes)) return false;
-    const { link, traffic, isObserver, acknowledges, keptZxid } = this.#learner;
+    const { link, traffic, isObserver, acknowledges, diffBaseZxid } = this.#learner;
     traffic.sent++;
     this.sentZxid = zxid;
     this.#sentBytes += bytes;
     // An observer ignores a transaction that it has from its time as a follower.
-    if (acknowledges && zxid > keptZxid) this.window.onSent(zxid, bytes);
+    if (acknowledges && zxid > diffBaseZxid) this.window.onSent(zxid, bytes);
     if (isObserver) this.#inform(proposal);
     else link.sendRange(PacketType.PROPOSAL, zxid, proposal.buffer, proposal.start, proposal.end);
     return true;

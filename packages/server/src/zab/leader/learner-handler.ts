@@ -11,11 +11,16 @@
 
 import { assert, type Id, int64Hex, JuteWriter, PacketType, ZXID_NONE } from '@zabra/protocol';
 import { Since } from '../declaration.ts';
-import { Hearing } from '../hearing.ts';
+import { LearnerLease } from '../learner-lease.ts';
 import type { PacketLink } from '../links.ts';
 import { OwnPacket, type Slack } from '../own-packets.ts';
 import type { Proposal } from '../proposal.ts';
-import { encodeTestimony, hasDigest, type Testimony, type TreeWitness } from '../testimony.ts';
+import {
+  encodeDigestReport,
+  hasDigest,
+  type DigestReport,
+  type DigestEvidence,
+} from '../digest-report.ts';
 import type { HistoryStream, SnapshotStream } from '../zab-storage.ts';
 import type { LearnerOwner } from './leader-host.ts';
 import { type LearnerBody, SnapshotBody } from './learner-body.ts';
@@ -75,7 +80,7 @@ export class LearnerHandler implements LearnerOwner, FedLearner {
   /** See `LearnerHost.appliedZxid`. */
   appliedZxid: number = ZXID_NONE;
   /** The learner's last zxid if a DIFF preserves its whole history; otherwise -1. */
-  keptZxid = -1;
+  diffBaseZxid = -1;
   /** Highest proposal it has acknowledged; acknowledgements arrive in zxid order. */
   ackedZxid = -1;
   /** The highest ACK received before ACK(e:0), as old Java learners send them (S6). */
@@ -91,7 +96,7 @@ export class LearnerHandler implements LearnerOwner, FedLearner {
   /** The start of the last lease that it was sent, on its own clock. */
   grantedMs: number = Number.NEGATIVE_INFINITY;
   readonly traffic: LearnerTraffic;
-  readonly hearing = new Hearing();
+  readonly lease = new LearnerLease();
   readonly roundTrips = new RoundTrips();
   /** The deadline for the learner's current step. */
   deadlineMs: number;
@@ -112,10 +117,10 @@ export class LearnerHandler implements LearnerOwner, FedLearner {
   /** The deadline of the search. */
   searchUntilMs = 0;
   /** Its reply to the last DIGEST; null until it arrives. */
-  testimony: Testimony | null = null;
+  report: DigestReport | null = null;
   /** Its last HEADROOM; the host sets `atCost` when it has seen the report. */
   headroom: Headroom = { refusals: 0, slackBytes: Infinity, logSlackBytes: Infinity, atCost: 0 };
-  #toldRefusals = 0;
+  #sentRefusals = 0;
   #body: LearnerBody | null = null;
   /**
    * Packets queued until the body is sent: the proposals outstanding at its start, and NEWLEADER.
@@ -209,7 +214,7 @@ export class LearnerHandler implements LearnerOwner, FedLearner {
   }
 
   /** Answers a REVALIDATE or KEPT_SESSION, after all transactions so far. */
-  sayValid(sessionHi: number, sessionLo: number, isValid: boolean): void {
+  sendValidity(sessionHi: number, sessionLo: number, isValid: boolean): void {
     const key = int64Hex(sessionHi, sessionLo);
     const earlier = this.#answers.get(key);
     const answer = earlier?.hasMoved === false ? earlier : { count: 0, hasMoved: false };
@@ -221,7 +226,7 @@ export class LearnerHandler implements LearnerOwner, FedLearner {
       w.bool(isValid);
       this.sendAhead(PacketType.REVALIDATE, ZXID_NONE, w.toBytes());
       if (--answer.count === 0 && this.#answers.get(key) === answer) this.#answers.delete(key);
-      if (answer.hasMoved) this.#sayMoved(sessionHi, sessionLo);
+      if (answer.hasMoved) this.#sendMoved(sessionHi, sessionLo);
     });
   }
 
@@ -250,9 +255,11 @@ export class LearnerHandler implements LearnerOwner, FedLearner {
     this.link.send(PacketType.PING, zxid, data, stamp);
   }
 
-  startSnapshot(stream: SnapshotStream, witness: TreeWitness): void {
+  startSnapshot(stream: SnapshotStream, digestEvidence: DigestEvidence): void {
     const data =
-      this.has(Since.DIGEST_CHECK) && hasDigest(witness) ? encodeTestimony(witness) : null;
+      this.has(Since.DIGEST_CHECK) && hasDigest(digestEvidence)
+        ? encodeDigestReport(digestEvidence)
+        : null;
     this.link.send(PacketType.SNAP, stream.zxid, data);
     this.#body = new SnapshotBody(stream);
   }
@@ -327,10 +334,10 @@ export class LearnerHandler implements LearnerOwner, FedLearner {
   }
 
   /** Sends REFUSALS if the value has changed. */
-  tellRefusals(refusals: number): void {
-    if (refusals === this.#toldRefusals) return;
+  sendRefusals(refusals: number): void {
+    if (refusals === this.#sentRefusals) return;
     if (!this.has(Since.HEADROOM) || this.state !== 'broadcast') return;
-    this.#toldRefusals = refusals;
+    this.#sentRefusals = refusals;
     const w = new JuteWriter(4);
     w.int(refusals);
     this.sendAhead(OwnPacket.REFUSALS, ZXID_NONE, w.toBytes());
@@ -342,13 +349,13 @@ export class LearnerHandler implements LearnerOwner, FedLearner {
    */
   onSessionMoved(sessionHi: number, sessionLo: number): void {
     if (!this.has(Since.HAND_OVER) || this.state !== 'broadcast') return;
-    this.#sayMoved(sessionHi, sessionLo);
+    this.#sendMoved(sessionHi, sessionLo);
     // A waiting answer would give the session back to the learner, so it is told again then.
     const answer = this.#answers.get(int64Hex(sessionHi, sessionLo));
     if (answer !== undefined) answer.hasMoved = true;
   }
 
-  #sayMoved(sessionHi: number, sessionLo: number): void {
+  #sendMoved(sessionHi: number, sessionLo: number): void {
     const w = new JuteWriter(SESSION_BYTES);
     w.long(sessionHi, sessionLo);
     this.sendAhead(OwnPacket.SESSION_MOVED, ZXID_NONE, w.toBytes());

@@ -71,7 +71,7 @@ export class LearnerRequests {
         if (!this.#defers(handler, packet)) this.#onRevalidate(handler, packet);
         return;
       case OwnPacket.KEPT_SESSION:
-        this.#onKeptSession(handler, packet);
+        this.#onSessionClaim(handler, packet);
         return;
       case OwnPacket.HEADROOM:
         this.#onHeadroom(handler, packet);
@@ -140,7 +140,7 @@ export class LearnerRequests {
     const stamp = decodeStamp(packet);
     const isAnswer = stamp > 0 && stamp <= this.#owner.stamp;
     if (isAnswer) handler.onAnswered(stamp / STAMPS_PER_MS, now);
-    if (handler.hasLease) handler.hearing.onReport(readReport(r), handler.pingedMs, now);
+    if (handler.hasLease) handler.lease.onReport(readReport(r), handler.pingedMs, now);
     if (isAnswer) this.#owner.onAnswered?.(handler, stamp);
   }
 
@@ -190,11 +190,11 @@ export class LearnerRequests {
     r.long();
     const { hi, lo } = r;
     const timeoutMs = r.int();
-    const answer = (valid: boolean): void => handler.sayValid(hi, lo, valid);
+    const answer = (valid: boolean): void => handler.sendValidity(hi, lo, valid);
     this.#host.onRevalidate(handler, hi, lo, timeoutMs, answer, ticketIn(handler, r));
   }
 
-  #onKeptSession(handler: LearnerHandler, { zxid, buffer, start, end }: Packet): void {
+  #onSessionClaim(handler: LearnerHandler, { zxid, buffer, start, end }: Packet): void {
     if (start < 0 || end - start < SESSION_BYTES) {
       this.#owner.drop(handler, 'its KEPT_SESSION is too short');
       return;
@@ -202,8 +202,8 @@ export class LearnerRequests {
     const r = this.#reader.reset(buffer, start, end);
     r.long();
     const { hi, lo } = r;
-    const answer = (valid: boolean): void => handler.sayValid(hi, lo, valid);
-    this.#host.onKeptSession(handler, hi, lo, { zxid, ticket: ticketIn(handler, r) }, answer);
+    const answer = (valid: boolean): void => handler.sendValidity(hi, lo, valid);
+    this.#host.onSessionClaim(handler, hi, lo, { zxid, ticket: ticketIn(handler, r) }, answer);
   }
 }
 

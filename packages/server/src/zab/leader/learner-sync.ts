@@ -21,7 +21,10 @@ const SNAPSHOTS_MAX = 10;
  */
 const SEARCH_PART = 3;
 
-export type LearnerSyncHost = SyncSourceHost & TimingHost & LoggerHost & Pick<StateHost, 'witness'>;
+export type LearnerSyncHost = SyncSourceHost &
+  TimingHost &
+  LoggerHost &
+  Pick<StateHost, 'digestEvidence'>;
 
 export interface LearnerSyncOwner {
   readonly handlers: ReadonlyMap<number, LearnerHandler>;
@@ -121,7 +124,7 @@ export class LearnerSync {
     }
     const snapshot = this.#host.openSnapshot(Math.max(0, handler.lastZxid));
     this.#logSending('SNAP', snapshot.zxid, handler.sid);
-    handler.startSnapshot(snapshot, this.#host.witness);
+    handler.startSnapshot(snapshot, this.#host.digestEvidence);
     return true;
   }
 

@@ -73,7 +73,7 @@ class MasterFixture {
   commit(zxid: number, leaderSid = -1): void {
     this.host.committedLog.add(txn(zxid));
     this.host.onCommitted(txn(zxid));
-    this.host.takeDeeds();
+    this.host.takeCalls();
     this.master.onCommitted(txn(zxid), leaderSid);
   }
 
@@ -110,7 +110,7 @@ describe('an observer that connects to a follower', () => {
   it("receives the master's digest only if it would take a difference to the leader", () => {
     for (const version of [0, Since.DIGEST_CHECK, Since.RANGES, ZABRA_VERSION]) {
       const fixture = new MasterFixture();
-      fixture.host.witness.lo = 7;
+      fixture.host.digestEvidence.lo = 7;
       const link = fixture.hello(EPOCH, PacketType.OBSERVERINFO, 4, version);
       link.take();
       fixture.ackEpoch(link, START + 3);
@@ -257,7 +257,7 @@ describe('a synchronized observer', () => {
   it('has its touches, requests and revalidations forwarded, and its syncs answered', () => {
     const fixture = new MasterFixture();
     const link = fixture.join();
-    fixture.host.takeDeeds();
+    fixture.host.takeCalls();
     const data = (write: (w: JuteWriter) => void): Uint8Array => {
       const w = new JuteWriter();
       w.long(0, 1);
@@ -287,7 +287,7 @@ describe('a synchronized observer', () => {
       data((w) => w.int(4000)),
     );
     fixture.packet(link, PacketType.REQUEST, -1, request(OpCode.sync));
-    assert.deepEqual(fixture.host.takeDeeds(), [
+    assert.deepEqual(fixture.host.takeCalls(), [
       'touch 0.1 4000',
       'request of 4: 0.1 7 1 a ',
       'revalidate of 4: 0.1',

@@ -27,7 +27,12 @@ import type { PacketLink } from '../links.ts';
 import { OwnPacket } from '../own-packets.ts';
 import { type ForwardedRequest, type Packet, readData } from '../packet.ts';
 import type { Proposal } from '../proposal.ts';
-import { decodeTestimony, encodeTestimony, hasDigest, Opinion } from '../testimony.ts';
+import {
+  decodeDigestReport,
+  encodeDigestReport,
+  hasDigest,
+  DigestComparison,
+} from '../digest-report.ts';
 import type { CommitHost, IdentityHost, StateHost } from '../zab-host.ts';
 import { Backlog } from './backlog.ts';
 import type { DiscoveryHost, EnsembleHost, ForwardingHost, SyncSourceHost } from './leader-host.ts';
@@ -128,12 +133,12 @@ export class ObserverMaster implements RequestsOwner, Pinged {
     const silent: LearnerHandler[] = [];
     let oldestMs = now;
     for (const handler of this.handlers.values()) {
-      const { state, hasLease, hearing, upToDateMs } = handler;
+      const { state, hasLease, lease, upToDateMs } = handler;
       if (state !== 'broadcast' || !hasLease) continue;
       // After a jump of the clock, the age of an earlier report is unknown.
       const isUndated = Math.max(handler.pingedMs, upToDateMs) <= this.#host.pace.jumpedMs;
-      if (isUndated || Math.max(hearing.heardMs, upToDateMs) < silentSinceMs) silent.push(handler);
-      else oldestMs = Math.min(oldestMs, Math.max(hearing.reportedMs, upToDateMs));
+      if (isUndated || Math.max(lease.heardMs, upToDateMs) < silentSinceMs) silent.push(handler);
+      else oldestMs = Math.min(oldestMs, Math.max(lease.reportedMs, upToDateMs));
     }
     return { behindMs: now - oldestMs, silent };
   }
@@ -200,7 +205,7 @@ export class ObserverMaster implements RequestsOwner, Pinged {
     for (const handler of this.handlers.values()) {
       if (handler.isSearching) this.#synchronise(handler);
       this.#connections.stream(handler);
-      handler.tellRefusals(refusals);
+      handler.sendRefusals(refusals);
       const isLate = handler.state === 'synced-wait' && now > handler.deadlineMs;
       const why = isLate ? 'it is ahead of us' : lateness(handler, limits, pace, now);
       if (why !== null) this.drop(handler, why);
@@ -290,10 +295,10 @@ export class ObserverMaster implements RequestsOwner, Pinged {
     const history = isDeeper ? this.#retained : committedLog;
     const kind = this.#sync.begin(handler, history, processed, processed);
     if (kind === null || kind === 'search') return;
-    const { leaderVersion, witness } = this.#host;
+    const { leaderVersion, digestEvidence } = this.#host;
     const isComparable = leaderVersion >= Since.DIGEST_CHECK && handler.has(Since.MASTER_DIGEST);
-    if (isComparable && hasDigest(witness)) {
-      handler.send(OwnPacket.DIGEST, processed, encodeTestimony(witness));
+    if (isComparable && hasDigest(digestEvidence)) {
+      handler.send(OwnPacket.DIGEST, processed, encodeDigestReport(digestEvidence));
     }
     const feed = new LearnerFeed(this.#host, handler, this.backlog, processed);
     handler.sendNewLeader(epochStart, utf8Encode(ensembleText), feed);
@@ -303,7 +308,7 @@ export class ObserverMaster implements RequestsOwner, Pinged {
 
   /** Either tree may be wrong. The observer then asks the leader, which can decide (ADR 32). */
   #onDigest(handler: LearnerHandler, packet: Packet): void {
-    if (decodeTestimony(packet)?.opinion === Opinion.DIFFERS) {
+    if (decodeDigestReport(packet)?.comparison === DigestComparison.DIFFERS) {
       this.drop(handler, 'its data differs from ours');
     }
   }

@@ -53,7 +53,7 @@ export class PingSchedule {
     if (isDue) this.#nextMs = now + pingMs;
     this.#host.pace.nextPingMs = this.#nextMs;
     for (const handler of handlers.values()) {
-      const leaseMs = handler.hearing.leaseMs(confirmedMs);
+      const leaseMs = handler.lease.leaseMs(confirmedMs);
       const isBehind = leaseMs > handler.grantedMs + 2 * pingMs;
       if (!isDue && !isBehind && !(this.#isRoundWanted && !handler.isObserver)) continue;
       this.stamp = stamp;
@@ -73,7 +73,7 @@ export class PingSchedule {
     const beat = {
       confirmedMs: leaseMs,
       unheardMs: now - handler.unansweredSinceMs,
-      patienceMs: Math.max(pace.detectionMs || syncLimitMs, pace.announcedMs),
+      suspectAfterMs: Math.max(pace.detectionMs || syncLimitMs, pace.announcedMs),
     };
     const data = handler.hasLease ? encodeBeat(beat) : null;
     handler.ping(this.#owner.lastProposed, data, encodeStamp(this.stamp), now);

@@ -38,8 +38,8 @@ class Burdened extends LeaderFixture {
   }
 
   get outcome(): string {
-    const { deeds } = this.host;
-    if (deeds.some((deed) => deed.startsWith('hand over'))) return 'transferred';
+    const { calls } = this.host;
+    if (calls.some((deed) => deed.startsWith('hand over'))) return 'transferred';
     return this.leader.isOver ? 'stepped down' : 'leads';
   }
 }

@@ -48,10 +48,10 @@ export class LeaderTimeout {
   }
 
   /** The silence after which the leader is suspected. Both ends must have enabled that. */
-  get patienceMs(): number {
+  get suspectAfterMs(): number {
     const { pace, leaderVersion } = this.#host;
     if (pace.detectionMs === 0 || leaderVersion < Since.LEASES) return Number.POSITIVE_INFINITY;
-    return Math.max(pace.detectionMs, this.#beat?.patienceMs ?? 0);
+    return Math.max(pace.detectionMs, this.#beat?.suspectAfterMs ?? 0);
   }
 
   /** Call once per turn. Returns why the leader must be abandoned, or null. */

@@ -69,7 +69,7 @@ export class LearnerFixture {
     this.synchronise(epoch);
     this.hear(PacketType.UPTODATE, -1);
     this.link.take();
-    this.host.takeDeeds();
+    this.host.takeCalls();
     this.host.storage.takeAsked();
   }
 }

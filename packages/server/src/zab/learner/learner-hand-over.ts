@@ -41,7 +41,7 @@ export class LearnerHandOver {
   readonly #link: PacketLink;
   readonly #history: LearnerHistory;
   readonly #reader = new JuteReader();
-  #saidStarved = false;
+  #reportedStarved = false;
 
   constructor(host: LearnerHandOverHost, link: PacketLink, history: LearnerHistory) {
     this.#host = host;
@@ -78,13 +78,14 @@ export class LearnerHandOver {
   reportStarvation(): void {
     const { pace, isObserver, leaderVersion } = this.#host;
     const { wasStarved } = pace.starvation;
-    if (wasStarved === this.#saidStarved || isObserver || leaderVersion < Since.STARVATION) return;
-    this.#saidStarved = wasStarved;
+    if (wasStarved === this.#reportedStarved || isObserver || leaderVersion < Since.STARVATION)
+      return;
+    this.#reportedStarved = wasStarved;
     this.#link.send(OwnPacket.STARVED, Number(wasStarved), null);
   }
 
-  /** See `LeaderHost.onKeptSession`. `LearnerHost.onRevalidated` gets the reply. */
-  sayKept(sessionHi: number, sessionLo: number, { zxid, ticket }: SessionClaim): void {
+  /** See `LeaderHost.onSessionClaim`. `LearnerHost.onRevalidated` gets the reply. */
+  sendClaim(sessionHi: number, sessionLo: number, { zxid, ticket }: SessionClaim): void {
     const w = new JuteWriter(LONG_BYTES);
     w.long(sessionHi, sessionLo);
     if (ticket !== null) w.raw(ticket, 0, ticket.length);
@@ -95,7 +96,7 @@ export class LearnerHandOver {
     this.#link.send(OwnPacket.RESTORE_OFFER, offerNumber, offer);
   }
 
-  sayHeadroom(refusals: number, { slackBytes, logSlackBytes }: Slack): void {
+  sendHeadroom(refusals: number, { slackBytes, logSlackBytes }: Slack): void {
     const w = new JuteWriter(INT_BYTES + 2 * LONG_BYTES);
     w.int(refusals);
     for (const bytes of [slackBytes, logSlackBytes]) {

@@ -6,7 +6,7 @@
 import type { HostPort } from '@zabra/protocol';
 import type { PacketLink } from '../links.ts';
 import type { Proposal } from '../proposal.ts';
-import type { Testimony } from '../testimony.ts';
+import type { DigestReport } from '../digest-report.ts';
 import type { ZabHost } from '../zab-host.ts';
 
 /** Connects to the leader. */
@@ -32,16 +32,16 @@ export interface LearnerStateCheck {
    * If not null, our history is damaged and needs a snapshot, and did not extend past this zxid.
    */
   readonly damagedZxidMax: number | null;
-  /** Returns an `Opinion` on the leader's digest. */
-  opinionOn(theirs: Testimony): number;
+  /** Returns an `DigestComparison` on the leader's digest. */
+  compareWith(theirs: DigestReport): number;
   /** Whether our tree has a mismatch, and is too far ahead to be compared with this digest. */
-  awaitsComparison(theirs: Testimony): boolean;
+  awaitsComparison(theirs: DigestReport): boolean;
   /** After DIFF or TRUNC, returns why our state is in doubt and needs a snapshot, or null. */
   whySnapshotIsNeeded(): string | null;
   /** Our zxid, if the announced snapshot matches digests that our tree contradicts; else null. */
   readonly contestedZxid: number | null;
-  /** `testimony` is null if the leader does not describe its snapshot. */
-  onSnapshotAnnounced(testimony: Testimony | null): void;
+  /** `report` is null if the leader does not describe its snapshot. */
+  onSnapshotAnnounced(report: DigestReport | null): void;
 }
 
 /** Keeps a damaged, diverged or unrelated history from being continued or silently lost. */
@@ -58,7 +58,7 @@ export interface HistoryGuardHost {
    * Preserves the files of our history, which differs from the leader's and is about to be
    * replaced.
    */
-  keepHistory(): void;
+  preserveHistory(): void;
   /**
    * Called when the received snapshot would replace client writes in a history without an id. Gives
    * that history an id, which the next election advertises. Returns true at most once.

@@ -15,7 +15,7 @@ const z = makeZxid;
 const { PROPOSAL, COMMIT, INFORM, NEWLEADER, UPTODATE, DIFF, SNAP } = PacketType;
 
 function left(fixture: LearnerFixture): string {
-  return fixture.host.deeds.filter((deed) => deed.startsWith('leave')).join();
+  return fixture.host.calls.filter((deed) => deed.startsWith('leave')).join();
 }
 
 type Packet = readonly [type: number, zxid: number, data?: string];
@@ -223,7 +223,7 @@ test('requests reach the leader intact, and answers are routed back', () => {
   fixture.hear(PacketType.SYNC, 0);
   fixture.hear(PacketType.SYNC, 0);
   fixture.hear(PacketType.REVALIDATE, -1, Uint8Array.of(0, 0, 0, 5, 0, 0, 0, 6, 1));
-  assert.deepEqual(fixture.host.takeDeeds(), [
+  assert.deepEqual(fixture.host.takeCalls(), [
     'sync answered',
     'sync answered',
     'revalidated 5.6 true',
@@ -240,13 +240,13 @@ test('an observer logs committed transactions, and acknowledges them to a recent
   fixture.hear(COMMIT, z(1, 1));
   fixture.newLeader();
   fixture.hear(UPTODATE, -1);
-  fixture.host.takeDeeds();
+  fixture.host.takeCalls();
   fixture.hear(INFORM, z(2, 1), 'x');
   fixture.hear(PROPOSAL, z(2, 5), 'x');
   fixture.hear(COMMIT, z(2, 5));
   fixture.hear(INFORM, z(2, 1), 'x');
   fixture.learner.onSynced(z(2, 1));
-  assert.deepEqual(fixture.host.takeDeeds(), ['commit 200000001']);
+  assert.deepEqual(fixture.host.takeCalls(), ['commit 200000001']);
   assert.deepEqual(fixture.link.take(), ['ACK 200000000', 'ACK 200000001']);
   fixture.hear(INFORM, z(2, 3), 'x');
   assert.match(left(fixture), /INFORM of 200000003 does not follow 200000001/);
@@ -273,10 +273,10 @@ test('an activated configuration is applied and reported with the designated lea
   const w = new JuteWriter();
   w.zxid(2);
   fixture.hear(PacketType.COMMITANDACTIVATE, z(2, 1), w.toBytes());
-  assert.deepEqual(fixture.host.takeDeeds(), ['commit 200000001', 'activate 200000001 2']);
+  assert.deepEqual(fixture.host.takeCalls(), ['commit 200000001', 'activate 200000001 2']);
   w.raw(txn(0, 'x').buffer, 0, 1);
   fixture.hear(PacketType.INFORMANDACTIVATE, z(2, 2), w.toBytes());
-  assert.deepEqual(fixture.host.takeDeeds(), ['commit 200000002', 'activate 200000002 2']);
+  assert.deepEqual(fixture.host.takeCalls(), ['commit 200000002', 'activate 200000002 2']);
 });
 
 test('unknown packets are ignored', () => {

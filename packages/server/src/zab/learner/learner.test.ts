@@ -11,7 +11,7 @@ const z = makeZxid;
 const { PROPOSAL, COMMIT, NEWLEADER, UPTODATE, DIFF, TRUNC, SNAP } = PacketType;
 
 function left(fixture: LearnerFixture): string {
-  return fixture.host.deeds.filter((deed) => deed.startsWith('leave')).join();
+  return fixture.host.calls.filter((deed) => deed.startsWith('leave')).join();
 }
 
 test('a fresh follower sends each message only after its state is on disk', () => {
@@ -34,11 +34,11 @@ test('a fresh follower sends each message only after its state is on disk', () =
     fixture.hear(COMMIT, z(1, counter));
   }
   fixture.hear(PROPOSAL, z(1, 3), 'x');
-  assert.deepEqual(host.takeDeeds(), ['commit 100000001', 'commit 100000002']);
+  assert.deepEqual(host.takeCalls(), ['commit 100000001', 'commit 100000002']);
   assert.deepEqual(host.storage.takeAsked(), ['append 100000001', 'append 100000002']);
   fixture.hear(NEWLEADER, z(1, 0), 'cfg');
   assert.equal(fixture.link.isPaused, true);
-  assert.deepEqual(host.takeDeeds(), ['ensemble cfg']);
+  assert.deepEqual(host.takeCalls(), ['ensemble cfg']);
   assert.deepEqual(host.storage.takeAsked(), ['sync'], 'the history before the epoch');
   fixture.stored();
   assert.deepEqual(host.storage.takeAsked(), ['currentEpoch 1'], 'the epoch before the word');
@@ -48,11 +48,11 @@ test('a fresh follower sends each message only after its state is on disk', () =
   assert.equal(fixture.link.isPaused, false);
   assert.deepEqual(host.storage.takeAsked(), ['append 100000003'], 'what was outstanding');
   fixture.hear(UPTODATE, -1);
-  assert.deepEqual(host.takeDeeds(), ['serving 1']);
+  assert.deepEqual(host.takeCalls(), ['serving 1']);
   learner.onSynced(z(1, 3));
   assert.deepEqual(fixture.link.take(), ['ACK 100000003']);
   fixture.hear(COMMIT, z(1, 3));
-  assert.deepEqual(host.takeDeeds(), ['commit 100000003']);
+  assert.deepEqual(host.takeCalls(), ['commit 100000003']);
   assert.equal(host.committedLog.length, 3);
   assert.equal(learner.phase, 'broadcast');
 });
@@ -137,13 +137,13 @@ test('TRUNC waits for the truncation, and continues from the new end of the hist
   fixture.discover();
   fixture.hear(TRUNC, z(1, 2));
   assert.equal(fixture.link.isPaused, true);
-  assert.deepEqual(fixture.host.takeDeeds(), ['truncate 100000002']);
+  assert.deepEqual(fixture.host.takeCalls(), ['truncate 100000002']);
   fixture.host.storage.lastLoggedZxid = z(1, 2);
   fixture.learner.onTruncated(true);
   assert.equal(fixture.link.isPaused, false);
   fixture.hear(PROPOSAL, z(2, 1), 'x');
   fixture.hear(COMMIT, z(2, 1));
-  assert.deepEqual(fixture.host.takeDeeds(), ['commit 200000001']);
+  assert.deepEqual(fixture.host.takeCalls(), ['commit 200000001']);
   assert.equal(fixture.learner.syncKind, 'TRUNC');
 });
 
@@ -211,7 +211,7 @@ test('a TRUNC to an invalid zxid is refused', () => {
   fixture.host.holds([z(1, 5)], 1);
   fixture.discover();
   fixture.hear(TRUNC, -1);
-  assert.deepEqual(fixture.host.takeDeeds(), []);
+  assert.deepEqual(fixture.host.takeCalls(), []);
   assert.equal(fixture.host.dials.length, 2);
 });
 
@@ -220,14 +220,14 @@ test('a SNAP is received and stored before the history continues', () => {
   fixture.host.holds([z(1, 5)], 1);
   fixture.discover();
   fixture.hear(SNAP, z(1, 9));
-  assert.deepEqual(fixture.host.takeDeeds(), ['receive snapshot 100000009']);
+  assert.deepEqual(fixture.host.takeCalls(), ['receive snapshot 100000009']);
   for (let time = 0; time < 5; time++) {
     fixture.after(900);
     fixture.learner.watch.onHeard();
   }
   fixture.learner.onSnapshotReceived(null);
   assert.equal(fixture.link.isPaused, true);
-  assert.deepEqual(fixture.host.takeDeeds(), ['install']);
+  assert.deepEqual(fixture.host.takeCalls(), ['install']);
   fixture.after(5000);
   assert.equal(left(fixture), '', 'our own disk is no silence of the leader');
   fixture.host.storage.lastLoggedZxid = z(1, 9);
@@ -240,7 +240,7 @@ test('a SNAP is received and stored before the history continues', () => {
   fixture.hear(PROPOSAL, z(1, 10), 'x');
   fixture.hear(COMMIT, z(1, 9));
   fixture.hear(COMMIT, z(1, 10));
-  assert.deepEqual(fixture.host.takeDeeds(), ['commit 10000000a']);
+  assert.deepEqual(fixture.host.takeCalls(), ['commit 10000000a']);
 });
 
 test('a stalled or malformed snapshot ends the role', () => {

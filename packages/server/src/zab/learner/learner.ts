@@ -33,7 +33,7 @@ import type { PacketLink } from '../links.ts';
 import { OwnPacket } from '../own-packets.ts';
 import type { ForwardedRequest, Packet } from '../packet.ts';
 import type { Proposal } from '../proposal.ts';
-import { decodeTestimony, encodeTestimony, Opinion } from '../testimony.ts';
+import { decodeDigestReport, encodeDigestReport, DigestComparison } from '../digest-report.ts';
 import { whyForeign } from './foreign-history.ts';
 import { LeaderDial } from './leader-dial.ts';
 import { LeaderTimeout } from './leader-timeout.ts';
@@ -219,11 +219,15 @@ export class Learner {
       this.#leave("our history differs from the leader's and contains client writes");
       return;
     }
-    const { stateCheck, witness } = this.#host;
+    const { stateCheck, digestEvidence } = this.#host;
     const contestedZxid =
       this.#wantsSnapshot || this.#isOtherHistory ? null : stateCheck.contestedZxid;
     if (contestedZxid !== null) {
-      this.#link?.send(OwnPacket.DIGEST, contestedZxid, encodeTestimony(witness, Opinion.DIFFERS));
+      this.#link?.send(
+        OwnPacket.DIGEST,
+        contestedZxid,
+        encodeDigestReport(digestEvidence, DigestComparison.DIFFERS),
+      );
       this.#step = 'disputing';
       return;
     }
@@ -361,7 +365,7 @@ export class Learner {
     } else if (type !== PacketType.SNAP && this.#host.stateCheck.damagedZxidMax !== null) {
       this.#askForSnapshot('our history is damaged');
     } else if (stranger !== null) {
-      this.#host.keepHistory();
+      this.#host.preserveHistory();
       this.#askForSnapshot(stranger);
     } else if (type === PacketType.DIFF) {
       this.#syncKind = 'DIFF';
@@ -375,9 +379,9 @@ export class Learner {
       else this.#host.truncate(zxid);
     } else if (type === PacketType.SNAP && zxid >= 0 && epochOf(zxid) <= this.#epoch) {
       this.#syncKind = 'SNAP';
-      if (this.#isOtherHistory) this.#host.keepHistory();
+      if (this.#isOtherHistory) this.#host.preserveHistory();
       this.#step = 'snapshot';
-      this.#host.stateCheck.onSnapshotAnnounced(decodeTestimony(packet));
+      this.#host.stateCheck.onSnapshotAnnounced(decodeDigestReport(packet));
       this.#host.receiveSnapshot(link, zxid);
     } else {
       this.#leave(`it sent ${packetName(type)} of ${zxidToHex(zxid)}, not DIFF, TRUNC or SNAP`);
@@ -414,16 +418,17 @@ export class Learner {
   }
 
   #onDigest(link: PacketLink, packet: Packet): void {
-    const theirs = decodeTestimony(packet);
-    const { stateCheck, witness } = this.#host;
+    const theirs = decodeDigestReport(packet);
+    const { stateCheck, digestEvidence } = this.#host;
     if (this.#step === 'history' && theirs !== null && stateCheck.awaitsComparison(theirs)) {
       // No new proposal has arrived yet, so the leader's commits catch up before a later attempt.
       return this.#leave('our mismatching digest cannot be compared until its zxid is committed');
     }
-    const opinion = theirs === null ? Opinion.ABSTAINS : stateCheck.opinionOn(theirs);
-    const differs = opinion === Opinion.DIFFERS;
+    const comparison =
+      theirs === null ? DigestComparison.NOT_COMPARED : stateCheck.compareWith(theirs);
+    const differs = comparison === DigestComparison.DIFFERS;
     if (differs && this.#step === 'history' && this.#asksToSettleDoubt()) return;
-    link.send(OwnPacket.DIGEST, packet.zxid, encodeTestimony(witness, opinion));
+    link.send(OwnPacket.DIGEST, packet.zxid, encodeDigestReport(digestEvidence, comparison));
     if (differs && this.#step === 'history') this.#step = 'disputing';
     else if (differs) this.#leave("our data differs from the leader's");
   }

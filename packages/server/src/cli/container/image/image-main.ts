@@ -17,7 +17,7 @@ import process from 'node:process';
 import { EXIT_UNEXPECTED, refusal } from '../../../config/config-error.ts';
 import { PLACES_VARIABLE } from '../../../config/other-data.ts';
 import { memoryLimitBytes } from '../../../host/memory-limit.ts';
-import { endWith, say, sayAside } from '../../terminal/exit.ts';
+import { endWith, print, printToStderr } from '../../terminal/exit.ts';
 import { ownHostName } from '../pod/pod-identity.ts';
 import { confDirOf, imageConfig } from './image-config.ts';
 import { prepareConfDir, prepareDirectories, writeImageFiles } from './image-files.ts';
@@ -43,7 +43,7 @@ export function runImageFiles(): Promise<void> {
       root: '/',
       givenFile: ZABRA_IMAGE_CONFIG,
     });
-    for (const line of noticeLines(config.notices)) sayAside(line);
+    for (const line of noticeLines(config.notices)) printToStderr(line);
     prepareDirectories(config, ZABRA_IMAGE_USER);
     if (ZABRA_IMAGE_CONFIG === '') writeImageFiles(config);
     const exported = {
@@ -55,7 +55,7 @@ export function runImageFiles(): Promise<void> {
     };
     await restrictNewRoot(config, exported);
     for (const [name, text] of Object.entries(exported)) {
-      say(`export ${name}='${text.replaceAll("'", `'\\''`)}'`);
+      print(`export ${name}='${text.replaceAll("'", `'\\''`)}'`);
     }
   });
 }

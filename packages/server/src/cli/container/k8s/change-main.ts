@@ -5,7 +5,7 @@ import process from 'node:process';
 import { Deadline } from '../../../remote/deadline.ts';
 import { EnsembleView, type ViewOptions } from '../../../remote/ensemble-view.ts';
 import { type SessionFlags, wordTlsOf } from '../../../remote/session.ts';
-import { endWith, say } from '../../terminal/exit.ts';
+import { endWith, print } from '../../terminal/exit.ts';
 import { readMemberCount } from './member-count.ts';
 import { type ChangeOptions, join, type LeaveOptions, leave } from './membership-change.ts';
 import { type BackupOptions, backUp } from './pod-backup.ts';
@@ -67,7 +67,7 @@ export function runScale(flags: ScaleFlags): Promise<void> {
     // The ConfigMap of an earlier chart has no such file.
     const listed = fs.existsSync(flags.membersFile) ? readMemberCount(flags.membersFile) : 0;
     const formerReplicas = listed || flags.formerReplicas;
-    return scale({ open, resolves }, { ...flags, formerReplicas, deadline, say });
+    return scale({ open, resolves }, { ...flags, formerReplicas, deadline, print });
   });
 }
 
@@ -93,7 +93,7 @@ function change(
     useLogins(process.env);
     const view = await EnsembleView.open(viewOptions(flags), deadline);
     try {
-      await run(view, { deadline, dryRun: flags.dryRun === true, say });
+      await run(view, { deadline, dryRun: flags.dryRun === true, print });
     } finally {
       await view.close();
     }
@@ -104,7 +104,7 @@ async function withDeadline(
   { timeout }: Pick<ChangeFlags, 'timeout'>,
   run: (deadline: Deadline) => Promise<void>,
 ): Promise<void> {
-  const deadline = new Deadline(timeout * 1000, say);
+  const deadline = new Deadline(timeout * 1000, print);
   // On a signal, clean up unfinished work before exiting.
   deadline.giveUpOnSignals();
   await endWith(1, () => run(deadline));

@@ -47,13 +47,13 @@ class FakeEnsemble implements ChangingMembers {
 
 async function run(
   ms: number,
-  act: (deadline: Deadline, say: (line: string) => void) => Promise<void>,
+  act: (deadline: Deadline, print: (line: string) => void) => Promise<void>,
 ) {
   const said: string[] = [];
-  const say = (line: string): void => void said.push(line);
-  const deadline = new Deadline(ms, say);
+  const print = (line: string): void => void said.push(line);
+  const deadline = new Deadline(ms, print);
   const began = performance.now();
-  const error = await act(deadline, say).then(
+  const error = await act(deadline, print).then(
     () => '',
     (reason: Error) => reason.message,
   );
@@ -64,8 +64,8 @@ async function run(
 describe('join', () => {
   it('fails at its deadline with a one-line error if the pod cannot sync', async () => {
     const ensemble = new FakeEnsemble('NEWCONFIGNOQUORUM');
-    const { said, error, tookMs } = await run(600, (deadline, say) =>
-      join(ensemble, { deadline, say, dryRun: false, line: LINE }),
+    const { said, error, tookMs } = await run(600, (deadline, print) =>
+      join(ensemble, { deadline, print, dryRun: false, line: LINE }),
     );
     assert.equal(
       error,
@@ -79,16 +79,16 @@ describe('join', () => {
 
   it('retries after a transient error, but not after a permanent one', async () => {
     const passing = new FakeEnsemble('RECONFIGINPROGRESS', 'CONNECTIONLOSS', 'BADVERSION');
-    const { error } = await run(60_000, async (deadline, say) => {
-      const joined = join(passing, { deadline, say, dryRun: false, line: LINE });
+    const { error } = await run(60_000, async (deadline, print) => {
+      const joined = join(passing, { deadline, print, dryRun: false, line: LINE });
       // The reconfiguration commits although its reply was lost.
       setTimeout(() => (passing.committed = configOf(LINE)), 300);
       await joined;
     });
     assert.equal(error, '');
     const refused = new FakeEnsemble('NOAUTH');
-    const { error: reason } = await run(60_000, (deadline, say) =>
-      join(refused, { deadline, say, dryRun: false, line: LINE }),
+    const { error: reason } = await run(60_000, (deadline, print) =>
+      join(refused, { deadline, print, dryRun: false, line: LINE }),
     );
     assert.equal(reason, 'NOAUTH, says the leader');
     assert.equal(refused.attemptCount, 1);
@@ -99,8 +99,8 @@ describe('leave', () => {
   it('fails at its deadline if the remaining members do not catch up', async () => {
     const ensemble = new FakeEnsemble();
     ensemble.committed = configOf('server.1=zk-0:2888:3888:participant;2181', LINE);
-    const { error } = await run(300, (deadline, say) =>
-      leave(ensemble, { deadline, say, dryRun: false, ...SET, replicas: 1 }),
+    const { error } = await run(300, (deadline, print) =>
+      leave(ensemble, { deadline, print, dryRun: false, ...SET, replicas: 1 }),
     );
     assert.equal(
       error,

@@ -18,7 +18,7 @@ export interface ChangeOptions {
   /** The time limit of the whole change. */
   readonly deadline: Deadline;
   readonly dryRun: boolean;
-  readonly say: (line: string) => void;
+  readonly print: (line: string) => void;
 }
 
 export interface LeaveOptions extends ChangeOptions, SetSize {
@@ -31,14 +31,14 @@ const POD_HOST = /^([^.]+)-\d+(?:\.[^.]+\.([^.]+)\.svc)?(?:\.|$)/;
 
 /** As `removeSurplus`, and prints the command that removes the pods. */
 export async function leave(view: ChangingMembers, options: LeaveOptions): Promise<void> {
-  const { say, replicas } = options;
+  const { print, replicas } = options;
   const { members } = await removeSurplus(view, options);
   const left = members.map(({ sid }) => sid).join(', ');
-  say(`${options.dryRun ? 'Would remain' : 'Remaining'}: servers ${left}. Now remove the pods:`);
+  print(`${options.dryRun ? 'Would remain' : 'Remaining'}: servers ${left}. Now remove the pods:`);
   const own = members.find(({ sid }) => sid >= options.firstId);
   const [, set = 'zk', namespace = 'default'] = POD_HOST.exec(own ? hostOf(own) : '') ?? [];
   const where = namespace === 'default' ? '' : ` --namespace=${namespace}`;
-  say(`kubectl scale statefulset/${options.set ?? set} --replicas=${replicas}${where}`);
+  print(`kubectl scale statefulset/${options.set ?? set} --replicas=${replicas}${where}`);
 }
 
 /** Removes the members beyond the new size, highest ID first. Rejects if a removal is unsafe. */
@@ -46,10 +46,10 @@ export async function removeSurplus(
   view: ChangingMembers,
   options: ChangeOptions & SetSize,
 ): Promise<EnsembleConfig> {
-  const { say } = options;
+  const { print } = options;
   let config = await view.config();
-  say(`Members, as committed in version 0x${zxidToHex(config.version)}:`);
-  say(describeMembers(config, await view.states(config)).trimEnd());
+  print(`Members, as committed in version 0x${zxidToHex(config.version)}:`);
+  print(describeMembers(config, await view.states(config)).trimEnd());
   for (;;) {
     const [member] = leavingMembers(config, options);
     if (member === undefined) break;
@@ -58,7 +58,7 @@ export async function removeSurplus(
     if (refusal !== null) throw new Error(refusal);
     const mode = states.get(member.sid)?.mode ?? 'not serving';
     const counts = `${serving.length} of the ${voters.length} remaining voters are serving`;
-    say(`Removing server ${member.sid} at ${hostOf(member)} (${mode}): ${counts}`);
+    print(`Removing server ${member.sid} at ${hostOf(member)} (${mode}): ${counts}`);
     if (options.dryRun) config = without(config, member.sid);
     else config = await removeOne(view, config, member.sid, states, options);
   }
@@ -70,7 +70,7 @@ async function removeOne(
   config: EnsembleConfig,
   sid: number,
   before: MemberStates,
-  { deadline, say }: ChangeOptions,
+  { deadline, print }: ChangeOptions,
 ): Promise<EnsembleConfig> {
   const zxid = highestZxid(before);
   let states = before;
@@ -84,7 +84,7 @@ async function removeOne(
     deadline,
   );
   if (next.members.every((member) => member.sid !== sid)) {
-    say(`Removed server ${sid}; version 0x${zxidToHex(next.version)} is committed`);
+    print(`Removed server ${sid}; version 0x${zxidToHex(next.version)} is committed`);
   }
   return next;
 }
@@ -92,20 +92,20 @@ async function removeOne(
 /** Adds a server that is already following as a member, given its `server.N=…` line. */
 export async function join(
   view: ChangingMembers,
-  { say, line, deadline, dryRun }: ChangeOptions & { readonly line: string },
+  { print, line, deadline, dryRun }: ChangeOptions & { readonly line: string },
 ): Promise<void> {
   const id = Number(/^server\.(\d+)=/.exec(line)?.[1]);
   const find = ({ members }: EnsembleConfig) => members.find(({ sid }) => sid === id);
   let config = await view.config();
   const present = find(config);
   if (present !== undefined) {
-    say(`Server ${id} is already a member, with the role ${present.role}`);
+    print(`Server ${id} is already a member, with the role ${present.role}`);
     return;
   }
-  say(`Adding ${line}`);
+  print(`Adding ${line}`);
   if (dryRun) return;
   while (find(config) === undefined) {
     config = await attemptChange(view, { joining: [line], version: config.version }, deadline);
   }
-  say(`Added server ${id}; version 0x${zxidToHex(config.version)} is committed`);
+  print(`Added server ${id}; version 0x${zxidToHex(config.version)} is committed`);
 }

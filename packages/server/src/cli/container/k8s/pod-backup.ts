@@ -12,7 +12,7 @@ import { hex } from '../../../offline/archive/manifest.ts';
 import { writeSnapshot } from '../../../offline/backup/snapshot-output.ts';
 import type { Deadline } from '../../../remote/deadline.ts';
 import { type FollowFlags, takeCopy } from '../../../remote/recorder/following.ts';
-import { say } from '../../terminal/exit.ts';
+import { print } from '../../terminal/exit.ts';
 import { creationTimes, describeBackup, sortOutBackups } from './backup-retention.ts';
 
 export interface BackupOptions extends FollowFlags {
@@ -30,7 +30,7 @@ export interface BackupOptions extends FollowFlags {
 export async function backUp(options: BackupOptions, deadline: Deadline): Promise<void> {
   const { servers, to, keep, source = '' } = options;
   if (options.dryRun === true) {
-    say(`Would back up ${servers} into "${to}"`);
+    print(`Would back up ${servers} into "${to}"`);
     return;
   }
   makeDurably(to);
@@ -50,13 +50,13 @@ export async function backUp(options: BackupOptions, deadline: Deadline): Promis
   } finally {
     fs.rmSync(work, { recursive: true, force: true });
   }
-  say(`Backed up to "${path.join(to, name)}"`);
+  print(`Backed up to "${path.join(to, name)}"`);
   const { surplus, exempt } = sortOutBackups(to, keep, backup);
   for (const old of surplus.map((each) => path.join(to, each))) {
     fs.rmSync(old, { recursive: true });
-    say(`Removed the old backup "${old}"`);
+    print(`Removed the old backup "${old}"`);
   }
   for (const old of exempt.map((each) => path.join(to, each))) {
-    say(`Keeping the old backup "${old}": it may contain data that the ensemble has lost`);
+    print(`Keeping the old backup "${old}": it may contain data that the ensemble has lost`);
   }
 }

@@ -44,7 +44,7 @@ describe('a stopping pod that the quorum needs', () => {
       const server = {
         settings: { edge: { health: pods.address() as AddressInfo } },
         status: () => ({ sid: 3, ensemble, isInSync: true }),
-        say: (level: string) => void levels.push(level),
+        print: (level: string) => void levels.push(level),
       } as unknown as RunningServer;
       const options = { plan: PLAN, replicasFile: '', stopWait: 0.5, adminPasswordFile: '' };
       await podCompanion(options)(server).beforeStop();

@@ -64,7 +64,7 @@ class PodCompanion {
     while (!this.#isStopping) {
       const reason = await this.#matchVoters().catch((error: Error) => error.message);
       if (reason !== '' && reason !== this.#lastReason) {
-        this.#server.say('info', `Cannot change the voters yet: ${reason}`);
+        this.#server.print('info', `Cannot change the voters yet: ${reason}`);
       }
       this.#lastReason = reason;
       await pause(LOOK_MS, undefined, { ref: false });
@@ -92,7 +92,7 @@ class PodCompanion {
       if (!isAnnounced) {
         isAnnounced = true;
         const until = 'until this server is no longer a voter or the other voters are serving';
-        this.#server.say(
+        this.#server.print(
           'warn',
           `The quorum needs this server: waiting ${stopWait} s, or ${until}`,
         );
@@ -101,7 +101,7 @@ class PodCompanion {
     }
     if (!isAnnounced) return;
     const remedy = 'If the StatefulSet was scaled down, restore its previous size';
-    this.#server.say('error', `Stopping although the quorum needs this server. ${remedy}`);
+    this.#server.print('error', `Stopping although the quorum needs this server. ${remedy}`);
   }
 
   #status(): ReturnType<RunningServer['status']> {
@@ -116,14 +116,14 @@ class PodCompanion {
     const { ensemble, isInSync } = this.#status();
     if (ensemble === null || !isInSync || replicasFile === '') return '';
     const { set, ordinal } = podIdentity(plan);
-    const wish = { ...plan, set, replicas: readMemberCount(replicasFile) };
-    if (ordinal >= plan.firstOrdinal + wish.replicas) return '';
-    const { surplus, missing } = mismatchOf(ensemble, wish);
+    const desired = { ...plan, set, replicas: readMemberCount(replicasFile) };
+    if (ordinal >= plan.firstOrdinal + desired.replicas) return '';
+    const { surplus, missing } = mismatchOf(ensemble, desired);
     if (surplus.length + missing.length === 0) return '';
-    const change = nextChange(ensemble, wish, await this.#states(ensemble, missing));
+    const change = nextChange(ensemble, desired, await this.#states(ensemble, missing));
     if (typeof change === 'string') return change;
     const { members } = await this.#reconfigure(change);
-    this.#server.say('info', `The members are now ${members.map(({ sid }) => sid).join(', ')}`);
+    this.#server.print('info', `The members are now ${members.map(({ sid }) => sid).join(', ')}`);
     return '';
   }
 

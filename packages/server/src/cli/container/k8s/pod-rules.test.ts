@@ -106,10 +106,10 @@ class Model {
   }
 
   #change(sid: number, replicas: number): void {
-    const [config, wish] = [configOf(this.voters), { ...SET, replicas }];
-    const { surplus, missing } = mismatchOf(config, wish);
+    const [config, desired] = [configOf(this.voters), { ...SET, replicas }];
+    const { surplus, missing } = mismatchOf(config, desired);
     if (!this.hasQuorum || sid > replicas || surplus.length + missing.length === 0) return;
-    const change = nextChange(config, wish, this.#states);
+    const change = nextChange(config, desired, this.#states);
     if (typeof change === 'string') return;
     const { joining = [], leaving = [] } = change;
     const joined = joining.map((line) => Number(/\d+/.exec(line)?.[0]));

@@ -24,7 +24,7 @@ export type PodState = 'leading' | 'following' | 'waiting' | 'stopping' | 'down'
 /** By server ID. */
 export type PodStates = ReadonlyMap<number, PodState>;
 
-export interface SetWish extends SetPlan {
+export interface DesiredSet extends SetPlan {
   readonly set: string;
   readonly replicas: number;
 }
@@ -57,10 +57,13 @@ export function turnToStop(
 }
 
 /** The server IDs of the members that have no pod at this size, and of pods that are no members. */
-export function mismatchOf(config: EnsembleConfig, wish: SetWish) {
-  const sids = Array.from({ length: wish.replicas }, (_, index) => wish.firstOrdinal + index + 1);
+export function mismatchOf(config: EnsembleConfig, desired: DesiredSet) {
+  const sids = Array.from(
+    { length: desired.replicas },
+    (_, index) => desired.firstOrdinal + index + 1,
+  );
   return {
-    surplus: leavingMembers(config, { ...wish, firstId: 1 }).map(({ sid }) => sid),
+    surplus: leavingMembers(config, { ...desired, firstId: 1 }).map(({ sid }) => sid),
     missing: sids.filter((sid) => memberOf(config, sid) === null),
   };
 }
@@ -68,10 +71,10 @@ export function mismatchOf(config: EnsembleConfig, wish: SetWish) {
 /** The next change, or the reason why there is none yet. There must be a mismatch. */
 export function nextChange(
   config: EnsembleConfig,
-  wish: SetWish,
+  desired: DesiredSet,
   states: PodStates,
 ): MemberChange | string {
-  const { surplus, missing } = mismatchOf(config, wish);
+  const { surplus, missing } = mismatchOf(config, desired);
   const { version } = config;
   const describe = (sid: number): string => `server ${sid} is ${states.get(sid) ?? 'down'}`;
   if (surplus.length > 0) {
@@ -92,6 +95,6 @@ export function nextChange(
   }
   const unready = missing.filter((sid) => states.get(sid) !== 'following');
   if (unready.length > 0) return `all new pods must follow: ${unready.map(describe).join(', ')}`;
-  const line = voterLine(wish, wish.set, Math.min(...missing) - 1 - wish.firstOrdinal);
+  const line = voterLine(desired, desired.set, Math.min(...missing) - 1 - desired.firstOrdinal);
   return { joining: [line], version };
 }

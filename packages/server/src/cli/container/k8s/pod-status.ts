@@ -5,7 +5,7 @@
 
 import process from 'node:process';
 import { findMembers } from '../../../remote/member-search.ts';
-import type { MemberPlace } from '../../../remote/members.ts';
+import type { MemberEndpoint } from '../../../remote/members.ts';
 import { ADMIN_PORT_DEFAULT, reportMembers } from '../../status/status-main.ts';
 import { useLogins } from './pod-logins.ts';
 
@@ -24,7 +24,7 @@ export async function runPodStatus(servers: string): Promise<void> {
   }
 }
 
-export function membershipFaults(servers: string, members: readonly MemberPlace[]): string[] {
+export function membershipFaults(servers: string, members: readonly MemberEndpoint[]): string[] {
   const pods = servers.split(',').map(podOf);
   // Without a configuration, `members` only repeats `servers`. A single pod may be standalone.
   if (pods.length > 1 && members.some(({ sid }) => sid === null)) {

@@ -31,7 +31,7 @@ export type Locate = (pod: string, port: number) => HostPort;
 /** Throws a ConfigError if a running pod has a setting that this pod would lack by omission. */
 export async function checkRunningPods(
   start: PodStart,
-  say: (message: string) => void,
+  print: (message: string) => void,
   locate: Locate = (pod, port) => ({
     host: `${pod}.${start.plan.domain}`.replace(/\.$/, ''),
     port,
@@ -72,7 +72,7 @@ export async function checkRunningPods(
     if (!isNew || pods.some(({ isInQuorum, found }) => isInQuorum && found !== null)) return;
     const awaited = pods.filter((one) => one.found === null && (one.isLower || one.isInQuorum));
     if (awaited.length === 0) return;
-    if (isFirst) say(waitingMessage(awaited, lacking));
+    if (isFirst) print(waitingMessage(awaited, lacking));
     await pause(RETRY_MS);
   }
 }

@@ -69,7 +69,7 @@ async function run(model: Model, replicas: number, shrinkOnly = false, ms = 30_0
     formerReplicas: model.formerReplicas,
     shrinkOnly,
     deadline,
-    say: () => {},
+    print: () => {},
   };
   await scale(model, options).finally(() => deadline.end());
 }
@@ -145,7 +145,7 @@ it('K7: leave names the set and the namespace of the members', async () => {
   let last = '';
   const deadline = new Deadline(30_000, () => {});
   const size = { firstId: 1, firstOrdinal: 0, replicas: 3 };
-  await leave(new Model(5, 5), { ...size, deadline, dryRun: true, say: (line) => (last = line) });
+  await leave(new Model(5, 5), { ...size, deadline, dryRun: true, print: (line) => (last = line) });
   deadline.end();
   assert.equal(last, 'kubectl scale statefulset/my --replicas=3 --namespace=apps');
 });

@@ -41,12 +41,12 @@ export function hostOfPod(
 
 /** Retries until the deadline, because pods may restart and get their passwords meanwhile. */
 export async function scale(cluster: Cluster, options: ScaleOptions): Promise<void> {
-  const { deadline, replicas, say } = options;
+  const { deadline, replicas, print } = options;
   if (replicas === 0)
     throw new Error('Cannot scale to 0 voters. To stop all pods, scale the StatefulSet directly');
   for (;;) {
     try {
-      say(await attempt(cluster, options));
+      print(await attempt(cluster, options));
       return;
     } catch (error) {
       deadline.signal.throwIfAborted();

@@ -1,0 +1,262 @@
+/**
+ * Keeps client connections open between two roles, whereas Apache ZooKeeper closes them (ADR 55).
+ * The server stops reading from its clients until it has a leader again. It then claims their
+ * sessions, and resubmits the requests that did not become transactions.
+ *
+ * Three rules make this safe:
+ * - The leases go on running (`session-leases.ts`), so no session expires while it is connected.
+ * - A connection is closed if its client has reconnected since. Otherwise, requests that the client
+ *   has abandoned could still be executed.
+ * - Replies and watch events are held back until a leader has committed the transactions that
+ *   caused them.
+ */
+
+import { OpCode, ZXID_NONE } from '@zabra/protocol';
+import { Since } from '../../zab/declaration.ts';
+import type { Proposal } from '../../zab/proposal.ts';
+import type { ServerContext } from '../context/server-context.ts';
+import type { ClientConnections } from './client-connections.ts';
+import { InFlight } from './in-flight.ts';
+import type { LocalSessions } from './local-sessions.ts';
+import type { Scheduler } from './scheduler.ts';
+import type { RequestParts } from './request-parts.ts';
+import type { Requests } from './requests.ts';
+import type { SessionLeases } from './session-leases.ts';
+import type { Unanswered, WriteSequencer } from './write-sequencer.ts';
+
+/** How long a leadership transfer may take without counting as an outage. */
+export const TRANSFER_MS_MAX = 1000;
+
+/** The leader of a role, and how this server reached it. */
+export interface Upstream {
+  readonly epoch: number;
+  /** The version of the protocol that the leader offers; 0 for an Apache leader. */
+  readonly version: number;
+  /** Whether a follower relays between this server and the leader. */
+  readonly isRelayed: boolean;
+}
+
+/** What a role leaves to the next one. */
+interface Pause {
+  readonly upstream: Upstream;
+  readonly inFlight: InFlight;
+  readonly isTransfer: boolean;
+  /** Whether the log shows every reconnection of these clients. */
+  readonly areMovesLogged: boolean;
+  readonly sinceMs: number;
+  readonly untilMs: number;
+  /** Whether transactions have been applied that the next leader must still commit. */
+  isTentative: boolean;
+}
+
+export class PausedClients {
+  readonly #server: ServerContext;
+  readonly #connections: ClientConnections;
+  readonly #leases: SessionLeases;
+  readonly #locals: LocalSessions;
+  readonly #scheduler: Scheduler;
+  readonly #requests: Requests;
+  #pause: Pause | null = null;
+  /** Whether the log shows the reconnections of the sessions that were last claimed. */
+  #wereMovesLogged = true;
+  #servingSinceMs = 0;
+
+  constructor(
+    { server, connections, leases, locals, scheduler }: RequestParts,
+    requests: Requests,
+  ) {
+    this.#server = server;
+    this.#connections = connections;
+    this.#leases = leases;
+    this.#locals = locals;
+    this.#scheduler = scheduler;
+    this.#requests = requests;
+  }
+
+  /** Whether reading from clients is paused. */
+  get isHeld(): boolean {
+    return this.#scheduler.isHeld;
+  }
+
+  /** A role has ended, and its clients wait for the next one. */
+  get isBetweenRoles(): boolean {
+    return this.#pause !== null;
+  }
+
+  /** A leadership transfer has just ended the role, and the next role is not serving yet. */
+  get isInTransfer(): boolean {
+    const pause = this.#pause;
+    return pause?.isTransfer === true && this.#server.nowMs() - pause.sinceMs <= TRANSFER_MS_MAX;
+  }
+
+  get isOverdue(): boolean {
+    return this.#pause !== null && this.#server.nowMs() > this.#pause.untilMs;
+  }
+
+  /** Stops reading from clients. Requests already read are still answered. */
+  begin(): void {
+    this.#scheduler.isHeld = true;
+  }
+
+  /** Resumes reading, because the role continues. */
+  resume(): void {
+    this.#scheduler.isHeld = false;
+    this.#server.ready.wantsTurn = true;
+  }
+
+  /** Call when a role ends. Returns false if its clients cannot wait for the next one. */
+  keep(upstream: Upstream, unanswered: Unanswered, isTransfer: boolean): boolean {
+    const { order } = this.#requests;
+    if (order === null) return this.#pause !== null;
+    const { epoch, version, isRelayed } = upstream;
+    const areMovesLogged = version >= Since.ALL_MOVES;
+    // An older leader does not log a move between the observers of one follower.
+    const isSafe = version >= Since.LEASES && (areMovesLogged || !isRelayed);
+    const sinceMs = this.#server.nowMs();
+    const limitMs = isSafe ? this.#limitMs(order) : 0;
+    if (limitMs <= 0 && !isTransfer) return false;
+    const untilMs = sinceMs + Math.max(limitMs, isTransfer ? TRANSFER_MS_MAX : 0);
+    const inFlight = new InFlight(this.#server, this.#requests, unanswered, epoch);
+    const isTentative = false;
+    this.#pause = { upstream, inFlight, isTransfer, areMovesLogged, sinceMs, untilMs, isTentative };
+    this.#scheduler.isHeld = true;
+    this.#requests.order = null;
+    this.#requests.beginRecovery();
+    this.#closeMoved(!areMovesLogged || !this.#wereMovesLogged);
+    return true;
+  }
+
+  /** The server has been unable to serve since its lease was last renewed. */
+  #limitMs({ confirmedMs }: WriteSequencer): number {
+    const { config, pace } = this.#server;
+    const now = this.#server.nowMs();
+    // A lease is up to two PINGs old even in a healthy ensemble.
+    const stalledMs = now - Math.max(confirmedMs, this.#servingSinceMs) - 2 * pace.pingMs;
+    const syncLimitMs = config.syncLimitTicks * config.tickTimeMs;
+    return Math.min(config.keepClientsMs, syncLimitMs - Math.max(0, stalledMs));
+  }
+
+  #closeMoved(orDoubtful: boolean): void {
+    for (const { session } of this.#connections.values()) {
+      if (session?.hasMoved || (orDoubtful && session?.isDoubtful)) session.connection?.closeNow();
+    }
+  }
+
+  /** Applies a transaction while no role is serving. Watches fire as usual. */
+  apply(proposal: Proposal): void {
+    const pause = this.#pause;
+    if (pause === null) {
+      this.#server.apply(proposal);
+      return;
+    }
+    if (!pause.isTentative) this.#withhold();
+    pause.isTentative = true;
+    pause.inFlight.apply(proposal);
+  }
+
+  /**
+   * A reconfiguration ends the role. Its reply waits for the next one, so that the operator finds a
+   * leader afterwards (ADR 56).
+   */
+  deferReconfigReply(): void {
+    const connection = this.#requests.reconfigurer;
+    this.#requests.reconfigurer = null;
+    if (connection?.state === 'open') connection.awaitsLeader = true;
+  }
+
+  #withhold(): void {
+    for (const connection of this.#connections.values()) {
+      const hasClient = connection.session !== null || connection.state === 'connecting';
+      connection.awaitsLeader = hasClient && !connection.closeAfterFlush;
+    }
+  }
+
+  /**
+   * Why the paused clients cannot continue under this leader, or null. `hasOlderMember` tells
+   * whether a member that does not log every reconnection could have led an epoch in between.
+   */
+  objectionTo({ epoch, version, isRelayed }: Upstream, hasOlderMember: boolean): string | null {
+    const pause = this.#pause;
+    if (pause === null) return null;
+    if (isRelayed && version < Since.KEPT_SESSIONS) {
+      return 'the observer master cannot keep sessions across a leader change';
+    }
+    if (!pause.isTransfer && version < Since.LEASES) {
+      return 'the new leader runs Apache ZooKeeper or an older Zabra';
+    }
+    const skippedCount = epoch - pause.upstream.epoch - 1;
+    const isLogged = pause.areMovesLogged && version >= Since.ALL_MOVES;
+    if (skippedCount === 0 || (isLogged && (skippedCount < 0 || !hasOlderMember))) return null;
+    return `their sessions may have moved under an older Zabra or Apache before epoch ${epoch}`;
+  }
+
+  /** Whether this leader may still order or commit the requests that it got before. */
+  isRejoining({ epoch }: Upstream): boolean {
+    return epoch === this.#pause?.upstream.epoch;
+  }
+
+  /** Asks the leader for the sessions of the paused clients. Call before `serve`. */
+  claim(order: WriteSequencer): void {
+    const pause = this.#pause;
+    if (pause === null) return;
+    this.#closeMoved(false);
+    this.#wereMovesLogged = pause.areMovesLogged;
+    const zxid = pause.areMovesLogged ? this.#server.state.lastProcessedZxid : ZXID_NONE;
+    for (const { session, state, destroy } of this.#connections.values()) {
+      if (session === null) continue;
+      // The new leader does not know what the previous one was told about each session.
+      session.touched = false;
+      if (state !== 'open' || destroy) continue;
+      this.#leases.freeze(session);
+      session.activeMs = this.#server.nowMs();
+      if (!this.#locals.has(session.hi, session.lo)) order.keep(session, zxid);
+    }
+  }
+
+  /**
+   * A role begins to serve clients. If it `isRejoining`, it must first have applied everything that
+   * the leader proposed before the claims.
+   */
+  serve(order: WriteSequencer, upstream: Upstream | null = null): void {
+    const pause = this.#pause;
+    if (upstream !== null && pause?.upstream.isRelayed && this.isRejoining(upstream)) {
+      this.#closeUnclaimed(pause.inFlight);
+    }
+    this.#requests.order = order;
+    this.#servingSinceMs = this.#server.nowMs();
+    this.#pause = null;
+    if (pause === null) return;
+    this.#closeMoved(false);
+    this.#server.stats.clientPauseMs.add(this.#server.nowMs() - pause.sinceMs);
+    for (const connection of this.#connections.values()) {
+      if (connection.awaitsLeader) this.#server.ready.touch(connection);
+      connection.awaitsLeader = false;
+    }
+    this.#requests.orderAgain(pause.inFlight, order);
+    this.resume();
+  }
+
+  /**
+   * The previous observer master may still forward a write. Only a claim makes the leader refuse
+   * it, and a session that is not global cannot be claimed.
+   */
+  #closeUnclaimed({ writes }: InFlight): void {
+    const { sessions } = this.#server.state.database;
+    for (const { sessionHi, sessionLo, connection, opcode } of writes) {
+      const isRepeatable = opcode === OpCode.closeSession;
+      if (!isRepeatable && !sessions.has(sessionHi, sessionLo)) connection.closeNow();
+    }
+  }
+
+  /** Called when all connections are being closed. */
+  discard(): void {
+    for (const connection of this.#connections.values()) {
+      if (!connection.awaitsLeader || connection.destroy) continue;
+      if (this.#pause?.isTentative === true) connection.closeNow();
+      else connection.awaitsLeader = false;
+      this.#server.ready.touch(connection);
+    }
+    this.#scheduler.isHeld = false;
+    this.#pause = null;
+  }
+}

@@ -1,0 +1,86 @@
+/**
+ * Keeps a member from helping to elect a leader that would replace client data (ADR 25 and 46), and
+ * logs what the operator can do if that leaves the ensemble without a leader.
+ */
+
+import { type Notification, ServerState, SID_NONE } from '@zabra/protocol';
+import type { OtherHistories, ReportedHistory } from '../../zab/other-histories.ts';
+import { isVoterOfAny } from '../../zab/quorum-verifier.ts';
+import type { MemberContext } from './member-context.ts';
+
+const FIRST_REMINDER_MS = 5000;
+const REMINDER_MS = 30_000;
+const REMEDY = 'See "Lost volumes" in docs/guides/recovery.md';
+
+interface Electing {
+  readonly sid: number;
+  readonly histories: OtherHistories;
+  readonly ownHistory: ReportedHistory;
+  /** Whether this server has no data, and waits for a member that has. */
+  readonly awaitsData: boolean;
+  isConnected(sid: number): boolean;
+}
+
+export class ConflictingHistories {
+  readonly #parts: MemberContext;
+  readonly #campaign: Electing;
+  /** The last candidate that was refused in this election; SID_NONE for none. */
+  #refusedSid: number = SID_NONE;
+  #remindAtMs = 0;
+
+  constructor(parts: MemberContext, campaign: Electing) {
+    this.#parts = parts;
+    this.#campaign = campaign;
+  }
+
+  onLooking(): void {
+    this.#refusedSid = SID_NONE;
+    this.#remindAtMs = this.#parts.server.nowMs() + FIRST_REMINDER_MS;
+  }
+
+  /**
+   * A vote for a candidate with a rival history keeps only its round. A candidate that this server
+   * has not heard from is judged by the member that votes for it.
+   */
+  screen(sid: number, vote: Notification): Notification {
+    const { histories } = this.#campaign;
+    if (vote.state !== ServerState.LOOKING || vote.leader === this.#campaign.sid) return vote;
+    const checkedSid = histories.isKnown(vote.leader) ? vote.leader : sid;
+    if (!histories.isConflicting(checkedSid, this.#campaign.ownHistory)) return vote;
+    this.#refusedSid = checkedSid;
+    return { ...vote, leader: SID_NONE };
+  }
+
+  /**
+   * Call in every turn of an election. An observer can never lead, so its data holds up an election
+   * only while it is connected. Returns true if that has changed, and the round must restart.
+   */
+  tick(): boolean {
+    const { server, membership } = this.#parts;
+    const campaign = this.#campaign;
+    const withData = membership.members
+      .map(({ sid }) => sid)
+      .filter((sid) => campaign.histories.hasData(sid));
+    if (server.nowMs() >= this.#remindAtMs) this.#remind(withData);
+    const isGone = (sid: number): boolean =>
+      !isVoterOfAny(membership.verifiers, sid) && !campaign.isConnected(sid);
+    const gone = withData.filter(isGone);
+    for (const sid of gone) campaign.histories.forget(sid);
+    return gone.length > 0 && campaign.ownHistory.since <= 0;
+  }
+
+  #remind(withData: readonly number[]): void {
+    const { server } = this.#parts;
+    const { awaitsData, ownHistory } = this.#campaign;
+    this.#remindAtMs = server.nowMs() + REMINDER_MS;
+    if (this.#refusedSid !== SID_NONE) {
+      const why = `server ${this.#refusedSid} has different data, as from a replaced volume`;
+      const what = 'Start the members that are down, or erase the volume that is wrong';
+      server.log('error', 'QuorumPeer', `Cannot elect a leader: ${why}. ${what}. ${REMEDY}`);
+    } else if (awaitsData && ownHistory.since <= 0) {
+      const why = `this server has no data, but server ${withData.join(', ')} has`;
+      const what = 'Restore that data on the voters, or erase it. An observer can also be stopped';
+      server.log('error', 'QuorumPeer', `Cannot elect a leader: ${why}. ${what}. ${REMEDY}`);
+    }
+  }
+}
