@@ -63,7 +63,10 @@ const EACH_TURN: ReadonlySet<string> = new Set([
   'log/storage',
   'log/watermark',
   'peer/peer onDisk',
+  'peer/context/log-write-timer',
   'peer/context/server-context',
+  'peer/context/state-loader',
+  'peer/snapshot-taker',
   'zab/member-pace',
 ]);
 

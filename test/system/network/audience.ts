@@ -32,7 +32,7 @@ export interface Noticed {
 }
 
 /** The two clients of one member, for one fault. */
-class TlsFixture {
+class Seat {
   readonly acknowledgedMs: number[] = [];
   isWriterLost = false;
   /** When the holder learned that it may have lost its lock, and when another client took it. */
@@ -57,7 +57,7 @@ class TlsFixture {
     });
   }
 
-  static async open(sid: number, server: string): Promise<TlsFixture> {
+  static async open(sid: number, server: string): Promise<Seat> {
     const connectTimeoutMs = DEADLINE_MS;
     const [writer, holder] = await Promise.all([
       connect(server, { sessionTimeoutMs: WRITER_SESSION_MS, connectTimeoutMs, renew: true }),
@@ -65,10 +65,10 @@ class TlsFixture {
     ]);
     const lock = `/lock-${holder.sessionId}`;
     await holder.create(lock, '', { ephemeral: true });
-    return new TlsFixture(sid, lock, writer, holder);
+    return new Seat(sid, lock, writer, holder);
   }
 
-  start(seats: readonly TlsFixture[]): void {
+  start(seats: readonly Seat[]): void {
     void this.#repeat(() => this.#holder.exists(this.#lock));
     void this.#repeat(async () => {
       await this.#writer.setData('/', '');
@@ -120,9 +120,7 @@ export class Audience {
   async observe(fault: () => Promise<void>): Promise<Noticed> {
     await this.#awaitLatches();
     this.#lines = [];
-    const seats = await Promise.all(
-      this.#servers.map((one, index) => TlsFixture.open(index + 1, one)),
-    );
+    const seats = await Promise.all(this.#servers.map((one, index) => Seat.open(index + 1, one)));
     try {
       for (const seat of seats) seat.start(seats);
       await awaitWrites(seats);
@@ -145,11 +143,10 @@ export class Audience {
     await waitFor('the latches', DEADLINE_MS, () => this.#lines.includes('held'));
   }
 
-  #noticed(seats: readonly TlsFixture[]): Noticed {
+  #noticed(seats: readonly Seat[]): Noticed {
     const times = seats.flatMap((seat) => seat.acknowledgedMs).sort((a, b) => a - b);
-    const sidsOf = (isSo: (seat: TlsFixture) => boolean) =>
-      seats.filter(isSo).map(({ sid }) => sid);
-    const overlapOf = ({ doubtedMs, takenMs }: TlsFixture): number =>
+    const sidsOf = (isSo: (seat: Seat) => boolean) => seats.filter(isSo).map(({ sid }) => sid);
+    const overlapOf = ({ doubtedMs, takenMs }: Seat): number =>
       Math.min(doubtedMs, performance.now()) - takenMs;
     return {
       outageMs: Math.max(...times.map((ms, index) => ms - (times[index - 1] ?? ms))),
@@ -162,7 +159,7 @@ export class Audience {
 }
 
 /** Waits for several more writes through each member. */
-async function awaitWrites(seats: readonly TlsFixture[]): Promise<void> {
+async function awaitWrites(seats: readonly Seat[]): Promise<void> {
   const wanted = seats.map(({ acknowledgedMs }) => acknowledgedMs.length + 10);
   await waitFor('writes through every member', DEADLINE_MS, () =>
     seats.every(({ acknowledgedMs }, index) => acknowledgedMs.length >= (wanted[index] ?? 0)),

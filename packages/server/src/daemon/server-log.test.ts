@@ -13,7 +13,7 @@ after(() => fs.rmSync(home, { recursive: true }));
 
 const urlOf = (file: string): string => JSON.stringify(new URL(file, import.meta.url).href);
 
-/** Runs the statements with `log` and `print(text)` in scope, then exits synchronously. */
+/** Runs the statements with `log` and `say(text)` in scope, then exits synchronously. */
 function run(appender: string, more: string, statements: string, opensFiles = true) {
   const cwd = fs.mkdtempSync(path.join(home, 'run-'));
   fs.writeFileSync(

@@ -155,12 +155,12 @@ export class ServerProcess {
     const { memoryLimitBytes } = this.#settings.edge;
     this.#memory = new MemoryWatch(memoryLimitBytes, this.#peer, this.#threads);
     const isServing = () => this.#peer.status().serving;
-    removeMarkerInTime(directories, isServing, (message) => this.#say('warn', 'Peer', message));
+    removeMarkerInTime(directories, isServing, (message) => this.#logLine('warn', 'Peer', message));
     if (this.#health !== null) {
       const port = await this.#health.start().catch(endWith(EXIT_HEALTH_PORT));
       reportPort('health', port);
       const at = `http://${this.#settings.edge.health?.host}:${port}/ready`;
-      this.#say('info', 'HealthServer', `Serving health checks at ${at}`);
+      this.#logLine('info', 'HealthServer', `Serving health checks at ${at}`);
     }
     for (const extra of this.#extras) await this.#startExtra(extra);
     this.#loop.start();
@@ -195,11 +195,11 @@ export class ServerProcess {
     const objection = threadMemoryObjection(count, memoryLimitBytes);
     if (objection !== null) throw refusal(objection);
     const onDeath = (reason: string): void => {
-      this.#say('error', 'NIOServerCnxnFactory', reason);
+      this.#logLine('error', 'NIOServerCnxnFactory', reason);
       onExit({ code: EXIT_UNEXPECTED, reason });
     };
     const threads = new IoThreads({ count, sharedReads, gate, onDeath });
-    this.#say('info', 'NIOServerCnxnFactory', `I/O threads for client connections: ${count}`);
+    this.#logLine('info', 'NIOServerCnxnFactory', `I/O threads for client connections: ${count}`);
     return threads;
   }
 
@@ -209,7 +209,7 @@ export class ServerProcess {
     this.#kerberos = await KerberosAdapter.open(
       kerberos,
       (answer) => this.#loop.onSaslAnswer(answer),
-      (message) => this.#say('warn', 'Login', message),
+      (message) => this.#logLine('warn', 'Login', message),
     ).catch(({ message }: Error) => {
       throw refusal(`Cannot log in with Kerberos: ${message}`);
     });
@@ -217,7 +217,7 @@ export class ServerProcess {
 
   #makeHealthServer(place: HttpAddress, gate: SocketGate): HealthServer {
     const { memoryBytes, metricNames: names, configText } = this.#settings.edge;
-    const onError = (message: string): void => this.#say('warn', 'HealthServer', message);
+    const onError = (message: string): void => this.#logLine('warn', 'HealthServer', message);
     const isStopping = (): boolean => this.isStopping;
     const protections = protectionsIn(configText);
     const options = { ...place, memoryBytes, names, gate, onError, isStopping, protections };
@@ -239,8 +239,8 @@ export class ServerProcess {
           directory,
           preface: adminPreface(admin, this.#log, this.#peer.tlsStats),
           gate,
-          warn: (message) => this.#say('warn', 'JettyAdminServer', message),
-          inform: (message) => this.#say('info', 'JettyAdminServer', message),
+          warn: (message) => this.#logLine('warn', 'JettyAdminServer', message),
+          inform: (message) => this.#logLine('info', 'JettyAdminServer', message),
         });
       extras.push({ name: 'AdminServer', place: admin, make });
     }
@@ -252,19 +252,19 @@ export class ServerProcess {
       const port = await make().start();
       reportPort(name, port);
       const at = formatHostPort({ host: place.host, port });
-      this.#say('info', 'JettyAdminServer', `Started ${name} on ${at}`);
+      this.#logLine('info', 'JettyAdminServer', `Started ${name} on ${at}`);
     } catch (error) {
       const reason = `Cannot start on ${formatHostPort(place)}: ${(error as Error).message}`;
-      this.#say('warn', 'JettyAdminServer', closedPortWarning(name, reason));
+      this.#logLine('warn', 'JettyAdminServer', closedPortWarning(name, reason));
     }
   }
 
   #audit(...what: Tail<Parameters<typeof auditServer>>): void {
     const { auditEnabled, userName } = this.#settings.peer;
-    if (auditEnabled) this.#say('info', AUDIT_SOURCE, auditServer(userName, ...what));
+    if (auditEnabled) this.#logLine('info', AUDIT_SOURCE, auditServer(userName, ...what));
   }
 
-  #say(level: LogLevel, source: string, message: string): void {
+  #logLine(level: LogLevel, source: string, message: string): void {
     this.#log([{ level, thread: 'main', source, message }]);
   }
 

@@ -221,7 +221,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     rule: 'A member that rejoins the same leader catches up before it submits a write again',
     file: 'peer/learner/learning.js',
-    find: 'kept.isRejoining(this.upstream)',
+    find: 'paused.isRejoining(this.upstream)',
     replace: 'false',
     property: /^A request takes effect at most once/,
     seeds: SEEDS_QUICK,
@@ -230,7 +230,7 @@ export const MUTATIONS: readonly Mutation[] = [
     rule: 'A member does not answer client pings during an election',
     file: 'peer/clients/clients.js',
     find: 'this.stats.bytesReceived += end - start;',
-    replace: `if (this.kept.isBetweenRoles && end - start === 12) {
+    replace: `if (this.paused.isBetweenRoles && end - start === 12) {
       connection.bytes.reset();
       connection.awaitsLeader = false;
       return connection.reply(-2, 0, 0);

@@ -46,13 +46,13 @@ export interface DigestReport extends DigestEvidence {
 }
 
 export function encodeDigestReport(
-  digestEvidence: DigestEvidence,
+  evidence: DigestEvidence,
   comparison: number = DigestComparison.NOT_COMPARED,
 ): Uint8Array {
   const w = new JuteWriter(64);
-  w.long(digestEvidence.hi, digestEvidence.lo);
-  w.int(digestEvidence.standing);
-  for (const { zxid, hi, lo } of [digestEvidence.copied, digestEvidence.agreed]) {
+  w.long(evidence.hi, evidence.lo);
+  w.int(evidence.standing);
+  for (const { zxid, hi, lo } of [evidence.copied, evidence.agreed]) {
     w.zxid(zxid);
     w.long(hi, lo);
   }
