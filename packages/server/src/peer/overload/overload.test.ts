@@ -85,7 +85,7 @@ describe('a full disk', () => {
 
   it('charges an uncommitted transaction once, and only to the disk of the log', () => {
     for (const isShared of [true, false]) {
-      const { disk: storage, overload } = new OverloadFixture().server;
+      const { storage, overload } = new OverloadFixture().server;
       const { disk } = overload;
       const space = { freeBytes: 200 * MIB, sizeBytes: 50 * GIB };
       disk.onSpaces({ log: space, snap: space, isShared }, 0);
