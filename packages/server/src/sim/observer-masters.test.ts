@@ -51,8 +51,10 @@ describe('observers attached to followers', () => {
     freezes: (stage, sid) => stage.server(sid).pause(60_000_000),
     'loses power': (stage, sid) => stage.server(sid).cutPower(),
     'is cut off': (stage, sid) => stage.separate([sid], stage.sids),
+    stops: (stage, sid) => stage.server(sid).stop(),
   })) {
-    it(`are served again after syncLimit, as on Apache, if their master ${what}`, () => {
+    const when = what === 'stops' ? 'at once' : 'after syncLimit, as on Apache,';
+    it(`are served again ${when} if their master ${what}`, () => {
       const [prng, clock] = [new Prng(1), new SimClock()];
       const members = { voterCount: 3, observerCount: 1, hasObserverMasters: true };
       const plan = { ...drawTimingPlan(prng), ...members, hierarchy: MAJORITIES };
@@ -64,7 +66,7 @@ describe('observers attached to followers', () => {
       };
       const first = masterOf();
       inject(stage, first);
-      stage.run(stage.syncLimitMs + 1500);
+      stage.run(what === 'stops' ? 400 : stage.syncLimitMs + 1500);
       assert.notEqual(masterOf(), first);
       assert.equal(stage.status(4)?.serving, true);
     });

@@ -57,10 +57,8 @@ export class Learning extends RoleHost implements LearnerHost {
   readonly learner: Learner;
   readonly stateCheck: StateCheck;
   readonly isObserver: boolean;
-  /** The server that this learner is connected to: the leader or an observer master. */
-  readonly masterSid: number;
   readonly dialLimitTicks: number;
-  readonly #master: LearnerMaster;
+  #master: LearnerMaster;
   #dialCount = 0;
   #leaderVersion = 0;
   /** Null until UPTODATE. */
@@ -101,13 +99,17 @@ export class Learning extends RoleHost implements LearnerHost {
     const needsLeader =
       this.storage.acceptedEpoch > peerEpoch || this.server.state.agreement.isDisputed;
     const master = parts.masters.next(leaderSid, needsLeader);
-    this.masterSid = master.sid;
     const { initLimitTicks } = this.limits;
     const isLeader = master.sid === leaderSid;
     this.dialLimitTicks = isLeader ? initLimitTicks : Math.min(MASTER_DIAL_TICKS, initLimitTicks);
     this.#master = master;
     this.stateCheck = new StateCheck(this.server, !isLeader);
-    this.learner = new Learner(this, leaderSid, master.addresses);
+    this.learner = new Learner(this, leaderSid, () => this.#addressesToDial());
+  }
+
+  /** The server that this learner is connected to: the leader or an observer master. */
+  get masterSid(): number {
+    return this.#master.sid;
   }
 
   /** 0 for an Apache leader, which supports only Apache's write operations. */
@@ -146,6 +148,17 @@ export class Learning extends RoleHost implements LearnerHost {
 
   get configVersion(): number {
     return this.campaign.staticMembers.versionFor(this.masterSid, this.parts.membership.committed);
+  }
+
+  /**
+   * A follower refuses observers until it serves, which is worth waiting for. If its election
+   * connection is gone too, it has stopped, and the next follower is tried.
+   */
+  #addressesToDial(): readonly HostPort[] {
+    if (this.#isBehindMaster && !this.campaign.mesh.isConnected(this.masterSid)) {
+      this.#master = this.parts.masters.next(this.learner.leaderSid);
+    }
+    return this.#master.addresses;
   }
 
   /**

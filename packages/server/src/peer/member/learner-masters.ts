@@ -3,7 +3,7 @@
  * `QuorumPeer.findLearnerMaster`). A learner normally connects to the leader. If
  * `observerMasterPort` is set, an observer instead tries the followers in a random order, to spread
  * the load. If the observer loses a working connection, it tries the same follower once more,
- * unless that follower fell silent. It then tries the next follower.
+ * unless that follower fell silent or stopped. It then tries the next follower.
  */
 
 import { distinctHosts, type HostPort, type Prng } from '@zabra/protocol';

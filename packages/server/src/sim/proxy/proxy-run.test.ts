@@ -10,3 +10,7 @@ it('gives the same trace for the same seed, and moves connections in it', () => 
   assert.equal(first.hash, second.hash);
   assert.ok(first.counts.moves > 0);
 });
+
+it('pauses the clients of an observer only briefly when its master stops', () => {
+  assert.equal(simulateProxy(2227, null).failure, null);
+});

@@ -15,7 +15,7 @@ const RETRY_AFTER_MS = 20;
 
 export class LeaderDial {
   readonly #host: LearnerHost;
-  readonly #addresses: readonly HostPort[];
+  readonly #addresses: () => readonly HostPort[];
   /** Dials in progress by link id. */
   readonly #dials = new Map<number, PacketLink>();
   #tries = 0;
@@ -25,7 +25,8 @@ export class LeaderDial {
   readonly #untilMs: number;
   #failure: string | null = null;
 
-  constructor(host: LearnerHost, addresses: readonly HostPort[]) {
+  /** `addresses` is called for each attempt. */
+  constructor(host: LearnerHost, addresses: () => readonly HostPort[]) {
     this.#host = host;
     this.#addresses = addresses;
     this.#untilMs = host.nowMs() + host.dialLimitTicks * host.limits.tickTimeMs;
@@ -37,8 +38,7 @@ export class LeaderDial {
   }
 
   start(): void {
-    if (this.#addresses.length === 0) this.#failure = 'the leader has no known address';
-    else this.#try();
+    this.#try();
   }
 
   /** True when this is the connection to use; every other dial is aborted. */
@@ -81,7 +81,9 @@ export class LeaderDial {
   #try(): void {
     this.#retryAtMs = -1;
     this.#tries += 1;
-    for (const address of this.#addresses) {
+    const addresses = this.#addresses();
+    if (addresses.length === 0) this.#failure = 'the leader has no known address';
+    for (const address of addresses) {
       const link = this.#host.dial(address);
       this.#dials.set(link.id, link);
     }

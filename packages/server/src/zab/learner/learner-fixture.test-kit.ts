@@ -13,7 +13,7 @@ export class LearnerFixture {
   /** Created and started on first use, so that a test can set up the host first. */
   get learner(): Learner {
     if (this.#learner === null) {
-      this.#learner = new Learner(this.host, 3, this.addresses);
+      this.#learner = new Learner(this.host, 3, () => this.addresses);
       this.#learner.start();
     }
     return this.#learner;

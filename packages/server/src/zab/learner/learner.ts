@@ -45,7 +45,7 @@ const NO_ROOM = 'the disk has no room for more transactions';
 export class Learner {
   readonly leaderSid: number;
   readonly #host: LearnerHost;
-  readonly #addresses: readonly HostPort[];
+  readonly #addresses: () => readonly HostPort[];
   #dial: LeaderDial;
   #link: PacketLink | null = null;
   #step: LearnerStep = 'connecting';
@@ -63,7 +63,7 @@ export class Learner {
   #wantsSnapshot: boolean;
   readonly watch: LeaderTimeout;
 
-  constructor(host: LearnerHost, leaderSid: number, addresses: readonly HostPort[]) {
+  constructor(host: LearnerHost, leaderSid: number, addresses: () => readonly HostPort[]) {
     this.leaderSid = leaderSid;
     this.#host = host;
     this.#addresses = addresses;
