@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # `npm run night`: everything that takes too long for .ci/run. Ends with "N passed, N failed".
-# Usage: npm run night [-- PART... | -- --list | -- gray OPTION...]
+# Usage: npm run night [-- [PART...] [--seeds COUNT] | -- --list | -- PROGRAM OPTION...]
 set -euo pipefail
 cd "$(dirname "$0")/.."
 unset NODE_TEST_CONTEXT ZABRA_SAMPLE_SEED
@@ -22,7 +22,10 @@ ensembles simulated ensembles with a fault at every point instead of at most eig
 mutations every mutation, including those that few seeds detect
 fuzz ten million fuzzed inputs
 recipes 1,000 seeds of the recipes, their contract at every request, a queue of 10,000 items
-processes all process and console tests, and the commands of the manual (peers, root)
+newcomer both README commands in fresh clones, as a user without privileges or peers (root)
+commands the server, its scripts and the other commands as processes
+console the console in Chromium, against Zabra and Apache (peers)
+processes all process tests, and the commands of the manual (peers, root)
 threads the process, admission, differential and limit tests with I/O threads (peers, root)
 releases the data, programs and manuals of every earlier release (peers)
 interop all interoperation tests, including the files and rows that CI leaves out (peers)
@@ -39,29 +42,33 @@ newest-node both README commands as a newcomer, and the commands, on Node 26 (ro
 compose compose files of the three replaced images, on data that Apache wrote (peers, root)
 release the image under 10,000 probes, the npm packages, the images for two architectures (root)
 kubernetes the tutorial, the production manifests and the chart on four nodes (root, Debian 12)'
+# Each runs alone, with the rest of the command line, and its exit status is this script's.
+PROGRAMS='gray --seed S [--only ROWS] [--count N] [--control] [--list]
+fuzz --seed S [--count N] [--server KIND --until BATCH]
+bytes COMMIT [--seed S] [--count N]'
 tests=(node scripts/run-tests.mjs --jobs 2 --minutes 600)
 gray=(node test/dist/system/gray/main.js)
 
 night_simulation() {
-  part "simulation from seed $seed" bash scripts/simulation.sh "$seed" 5000
+  part "simulation from seed $seed" bash scripts/simulation.sh "$seed" "${seeds:-5000}"
 }
 
 night_damage() {
-  part "disk damage from seed $seed" bash scripts/simulation.sh "$seed" 5000 --damage
+  part "disk damage from seed $seed" bash scripts/simulation.sh "$seed" "${seeds:-5000}" --damage
   part 'table of disk damage' "${tests[@]}" test/slow/damage
 }
 
 night_timing() {
-  part "timing from seed $seed" bash scripts/simulation.sh "$seed" 5000 --timing
+  part "timing from seed $seed" bash scripts/simulation.sh "$seed" "${seeds:-5000}" --timing
 }
 
 night_scarcity() {
-  part "scarcity from seed $seed" bash scripts/simulation.sh "$seed" 5000 --scarcity
+  part "scarcity from seed $seed" bash scripts/simulation.sh "$seed" "${seeds:-5000}" --scarcity
   part 'coverage of scarcity' "${tests[@]}" test/slow/scarcity
 }
 
 night_proxy() {
-  part "proxy from seed $seed" bash scripts/simulation.sh "$seed" 5000 --proxy
+  part "proxy from seed $seed" bash scripts/simulation.sh "$seed" "${seeds:-5000}" --proxy
   interop_file proxy-clients
 }
 
@@ -111,18 +118,30 @@ night_fuzz() {
 }
 
 night_recipes() {
-  part "recipes from seed $seed" node test/dist/slow/recipes/main.js "$seed" 1000
+  part "recipes from seed $seed" \
+    node test/dist/slow/recipes/main.js "$seed" "${seeds:-1000}"
   part "contract of the recipes with seed $seed" env ZABRA_NIGHT=1 ZABRA_SEED="$seed" \
     "${tests[@]}" test/slow/recipes
   part 'queue under 50 leader kills' env ZABRA_NIGHT=1 \
     "${tests[@]}" test/integration/process/acked-queue.test.ts
 }
 
+night_newcomer() {
+  part 'README as a newcomer' node test/dist/system/newcomer/main.js
+}
+
+night_commands() {
+  part 'commands' bash scripts/test-commands.sh
+}
+
+night_console() {
+  install_peers
+  part 'console' "${tests[@]}" test/integration/console
+}
+
 night_processes() {
   install_peers
-  part 'processes' "${tests[@]}" test/integration/process test/integration/console \
-    test/system/manual
-  part 'commands' bash scripts/test-commands.sh
+  part 'processes' "${tests[@]}" test/integration/process test/system/manual
 }
 
 night_threads() {
@@ -163,7 +182,8 @@ night_large-trees() {
 }
 
 night_backups() {
-  part 'model of the archive' env ZABRA_SEEDS=500 "${tests[@]}" test/slow/backups
+  part 'model of the archive' env ZABRA_SEEDS="${seeds:-500}" \
+    "${tests[@]}" test/slow/backups
   part 'large imports' node test/dist/slow/backups/large-import.js
 }
 
@@ -232,28 +252,49 @@ install_peers() {
   has_peers=1
 }
 
-if [ "$*" = --list ]; then
+list() {
   while read -r name text; do printf '%-14s %s\n' "$name" "$text"; done <<<"$NIGHT_PARTS"
-  exit
-fi
-# With options, the comparison runs alone, and its exit status is this script's.
-if [ "${1:-}" = gray ] && [[ ${2:-} = --* ]]; then
-  part 'build' bash scripts/build.sh
-  install_gray
+  printf '\n  --seeds COUNT sets the number of seeds. These take options of their own:\n'
+  sed 's/^/  npm run night -- /' <<<"$PROGRAMS"
+}
+
+refuse() {
+  echo "$1. List the parts with: npm run night -- --list" >&2
+  exit 2
+}
+
+run_program() {
+  bash scripts/build.sh
+  if [ "$1" = gray ]; then install_gray; fi
   [ "$PARTS_FAILED" -eq 0 ] || exit 2
-  exec "${gray[@]}" "${@:2}"
-fi
-names=$(cut -d ' ' -f 1 <<<"$NIGHT_PARTS")
-# shellcheck disable=SC2086 # one word a name
-[ $# -gt 0 ] || set -- $names
-for name in "$@"; do
-  if ! declare -F "night_$name" >/dev/null; then
-    echo "Unknown part \"$name\". List the parts with: npm run night -- --list" >&2
-    exit 2
+  case $1 in
+    gray) exec "${gray[@]}" "${@:2}" ;;
+    fuzz) exec node test/dist/local/fuzz/main.js "${@:2}" ;;
+    bytes) exec node test/dist/slow/same-bytes/main.js "${@:2}" ;;
+  esac
+}
+
+case "${1:-} ${2:-}" in
+  '--list '* | '--help '*) list && exit ;;
+  *' --seeds') ;;
+  'gray --'* | 'fuzz --'* | 'bytes '*) run_program "$@" ;;
+esac
+names=()
+while [ $# -gt 0 ]; do
+  if [ "$1" = --seeds ]; then
+    seeds=${2:-}
+    [[ $seeds =~ ^[1-9][0-9]*$ ]] || refuse "--seeds is \"$seeds\", expected a count"
+    shift
+  else
+    declare -F "night_$1" >/dev/null || refuse "Unknown part \"$1\""
+    names+=("$1")
   fi
+  shift
 done
+# shellcheck disable=SC2207 # one word a name
+[ ${#names[@]} -gt 0 ] || names=($(cut -d ' ' -f 1 <<<"$NIGHT_PARTS"))
 
 seed=$(bash scripts/commit-seed.sh)
 part 'build' bash scripts/build.sh
-for name in "$@"; do "night_$name"; done
+for name in "${names[@]}"; do "night_$name"; done
 parts_end

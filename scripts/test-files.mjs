@@ -1,9 +1,9 @@
 /**
- * Finds test files, and decides which of them share a process. The list comes from the sources, so
+ * Samples test files, and decides which share a process. The list comes from the sources, so
  * a stale compiled test is not run, and a test that was not compiled fails.
  */
 
-import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -21,27 +21,15 @@ const SHARING = [
   /^test\/local\/tidy/,
 ];
 
-/** The test sources at a path: a file, a folder, or `folder/*`. It must have some. */
-export function testFilesIn(path) {
-  const folder = path.replace(/\/\*$/, '');
-  const found = statSync(folder).isFile()
-    ? [path]
-    : readdirSync(folder, { recursive: folder === path }).map((name) => join(folder, name));
-  const tests = found.filter((file) => file.endsWith('.test.ts')).toSorted();
-  if (tests.length === 0) throw new Error(`Cannot run tests: "${path}" has no file *.test.ts`);
-  return tests;
-}
-
 /**
  * One file in `period`, or all of them without a seed. The choice ignores the last digits of the
  * seed, by which the files choose the rows of their tables.
  */
 export function sampleOf(files, seed, period) {
-  if (!/^[1-9]\d*$/.test(period)) throw new Error(`--one-in is "${period}", expected a count`);
   if (seed === undefined) return files;
   if (!/^\d+$/.test(seed)) throw new Error(`ZABRA_SAMPLE_SEED is "${seed}", expected a number`);
   const offset = Math.floor(Number(seed) / 1000);
-  return files.filter((_, index) => (index + offset) % Number(period) === 0);
+  return files.filter((_, index) => (index + offset) % period === 0);
 }
 
 function compiledFileOf(source) {

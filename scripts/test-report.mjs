@@ -21,12 +21,29 @@ const TAKEN = /took ([\d.]+) s, ([\d.]+) s\n/;
 const TIMER = new URL('time-taken.mjs', import.meta.url).href;
 const QUIET = new URL('quiet-mock-timers.mjs', import.meta.url).href;
 
-/** `entries` maps each file to its name in the report. Returns the counts of tests. */
-export async function runAndReport(entries, jobs, minutes) {
+/** Node 20 reports a test that the pattern leaves out as skipped. Later versions omit it. */
+const FILTERED = 'test name does not match pattern';
+
+function start(files, jobs, minutes, pattern) {
   // A nested runner would otherwise write its parent's protocol instead of our report.
   delete process.env.NODE_TEST_CONTEXT;
   const imports = `--import=${QUIET} --import=${TIMER}`;
   process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} ${imports}`;
+  return run({
+    files,
+    concurrency: jobs,
+    timeout: minutes * 60_000,
+    // A failed test may leak a client, which would keep reconnecting forever.
+    forceExit: true,
+    ...(pattern === null ? {} : { testNamePatterns: [pattern, FIRST_MARK, LAST_MARK] }),
+  });
+}
+
+/**
+ * `entries` maps each file to its name in the report. A `pattern` other than null selects tests by
+ * name. Returns the counts of tests.
+ */
+export async function runAndReport(entries, jobs, minutes, pattern) {
   const counts = { passed: 0, failed: 0 };
   // The runner reports one process after another.
   let countBefore = 0;
@@ -38,20 +55,15 @@ export async function runAndReport(entries, jobs, minutes) {
     counts.failed++;
     unfinished.delete(name);
   };
-  const stream = run({
-    files: [...entries.keys()],
-    concurrency: jobs,
-    timeout: minutes * 60_000,
-    // A failed test may leak a client, which would keep reconnecting forever.
-    forceExit: true,
-  });
+  const stream = start([...entries.keys()], jobs, minutes, pattern);
   stream.on('test:pass', (event) => {
+    if (event.skip === FILTERED) return;
     if (event.skip !== undefined || event.todo !== undefined) {
       fail(event, 'it was skipped or marked as to do');
     } else if (event.name === FIRST_MARK) {
       countBefore = counts.passed + counts.failed;
     } else if (event.name === LAST_MARK) {
-      isComplete = counts.passed + counts.failed > countBefore;
+      isComplete = pattern !== null || counts.passed + counts.failed > countBefore;
     } else if (event.details.type !== 'suite' && !entries.has(event.name)) {
       counts.passed++;
       const seconds = event.details.duration_ms / 1000;

@@ -1,9 +1,17 @@
 #!/usr/bin/env bash
 # `npm test`: the suites that need only Node, no privileges and, together, at most four CPU minutes.
 # Prints what each part took; ends with "N passed, N failed".
+# `npm test -- PATH... [--name PATTERN]` builds, and runs only those tests (run-tests.mjs).
 set -euo pipefail
 cd "$(dirname "$0")/.."
 unset NODE_TEST_CONTEXT
+if [ $# -gt 0 ]; then
+  if ! bash scripts/build.sh; then
+    printf 'Cannot run tests: the build failed\n0 passed, 1 failed\n'
+    exit 1
+  fi
+  exec node scripts/run-tests.mjs "$@"
+fi
 # These suites download nothing, and with extra CAs every Node process starts more slowly.
 unset NODE_EXTRA_CA_CERTS
 . scripts/parts.sh

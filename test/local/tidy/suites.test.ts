@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { test } from 'node:test';
 import { ROOT } from './generated-table.ts';
@@ -48,4 +48,16 @@ test('npm run night lists its parts, and refuses an unknown one before it runs a
   const { status, stdout, stderr } = night('fuzz', 'fuz');
   assert.deepEqual([status, stdout], [2, '']);
   assert.match(stderr, /^Unknown part "fuz"/);
+});
+
+test('npm run bench lists its benchmarks, and every former script names one', () => {
+  const bench = (name: string) =>
+    spawnSync('bash', [`${ROOT}scripts/bench.sh`, name], { encoding: 'utf8' });
+  const rows = bench('--list').stdout.trimEnd().split('\n');
+  const sources = new Map(rows.map((row) => row.split(/ +/, 2) as [string, string]));
+  for (const source of sources.values()) assert.ok(existsSync(ROOT + source), source);
+  const manifest = readFileSync(`${ROOT}package.json`, 'utf8');
+  for (const name of manifest.match(/(?<="bench:)[\w-]+/g) ?? [])
+    assert.ok(sources.has(name), name);
+  assert.equal(bench('failove').status, 2);
 });

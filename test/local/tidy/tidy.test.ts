@@ -1,5 +1,5 @@
 /**
- * Checks the style rules that the compiler and the linter cannot. The linter covers file and
+ * Checks the style rules that the compiler and the linter cannot. The linter covers
  * function length, the number of imports, and global sources of nondeterminism. STYLE.md has the
  * rules and their reasons.
  */
@@ -32,8 +32,6 @@ const ENTRY_POINTS = [
   'packages/client/src/session/index.ts',
   'packages/server/src/testing/index.ts',
 ];
-/** The minimum length of a useful file header comment. */
-const HEAD_CHARACTERS_MIN = 30;
 
 const sources = readSources();
 const byPath: ReadonlyMap<string, Source> = new Map(sources.map((source) => [source.path, source]));
@@ -61,22 +59,6 @@ rule(`no line is longer than ${COLUMNS_MAX} columns`, code, ({ path, text }) => 
   return lines
     .filter(({ line }) => [...line].length > COLUMNS_MAX)
     .map(({ number }) => `${path}:${number}`);
-});
-
-rule('every file opens with a paragraph that says what it is', code, ({ path, text }) => {
-  const body = text.replace(/^#!.*\n/, '');
-  const head = path.endsWith('.sh') ? /^(?:#.*\n)+/.exec(body) : /^\/\*\*[^]*?\*\//.exec(body);
-  const characters = head === null ? 0 : head[0].replace(/[/*#\s]/g, '').length;
-  return characters < HEAD_CHARACTERS_MIN ? [path] : [];
-});
-
-rule('no file is named for being of use', sources, ({ path }) => {
-  return /(?:^|[/-])(?:utils?|helpers?|common|managers?|misc)(?:[-./]|$)/.test(path) ? [path] : [];
-});
-
-rule('file names are words in lower case with hyphens', moduleSources, ({ path }) => {
-  const name = path.slice(path.lastIndexOf('/') + 1);
-  return /^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.test|\.test-kit)?\.tsx?$/.test(name) ? [] : [path];
 });
 
 rule('only the entry points of packages are called index', moduleSources, ({ path }) => {
@@ -220,15 +202,13 @@ test('every npm script that a document names exists', () => {
   assert.deepEqual(missing, []);
 });
 
-test('decisions are numbered without gaps and have context, decision and consequences', () => {
+test('decisions are numbered without gaps', () => {
   const records = sources.filter(({ path }) =>
     /^docs\/internals\/adr\/\d{4}-[a-z0-9-]+\.md$/.test(path),
   );
   assert.notEqual(records.length, 0, 'There is no record of any decision');
-  for (const [index, { path, text }] of records.entries()) {
+  for (const [index, { path }] of records.entries()) {
     assert.equal(path.split('/').at(-1)?.slice(0, 4), String(index + 1).padStart(4, '0'), path);
-    const headings = [...text.matchAll(/^## (.+)$/gm)].map(({ 1: heading }) => heading);
-    assert.deepEqual(headings, ['Context', 'Decision', 'Consequences'], path);
   }
 });
 

@@ -31,9 +31,10 @@ function checkoutWith(t: TestContext, bodies: Readonly<Record<string, string | n
     write('ran', '');
     const env = { ...process.env, ZABRA_SAMPLE_SEED: String(seed) };
     const command = [join(ROOT, 'scripts/run-tests.mjs'), ...args];
-    const { status, stdout } = spawnSync(process.execPath, command, { cwd, env, encoding: 'utf8' });
+    const options = { cwd, env, encoding: 'utf8' } as const;
+    const { status, stdout, stderr } = spawnSync(process.execPath, command, options);
     const ran = readFileSync(join(cwd, 'ran'), 'utf8').split(' ').filter(Boolean).toSorted();
-    return { status, counts: stdout.trimEnd().split('\n').at(-1), ran };
+    return { status, counts: stdout.trimEnd().split('\n').at(-1), ran, stderr };
   };
 }
 
@@ -77,7 +78,47 @@ test('--one-in sets the size of a sample, and must be a count', (t) => {
     const { status, ran } = run(seed, '--one-in', period, 'test/a.test.ts', '--sample', 'test');
     return `${status} ${ran}`;
   };
-  assert.deepEqual([sample(0, '2'), sample(1000, '2'), sample(0, '0')], ['0 a,b,d', '0 a,c', '1 ']);
+  assert.deepEqual([sample(0, '2'), sample(1000, '2'), sample(0, '0')], ['0 a,b,d', '0 a,c', '2 ']);
+});
+
+test('--name selects tests and suites, and fails if it selects nothing or a skipped test', (t) => {
+  const run = checkoutWith(t, {
+    a: `import { describe } from 'node:test';
+      test('apple', record);
+      test('skipped', (t) => t.skip());
+      describe('citrus', () => { test('lemon', record); test('lime', record); });`,
+    b: `${LATER} test('pear', record); test('rotten', () => { throw new Error(); });`,
+  });
+  const outcomes = ['Apple|pear', 'citrus', 'lime', 'rotten', 'skipped', 'plum'].map((name) => {
+    const { status, counts, ran } = run(0, 'test', '--name', name);
+    return `${status}: ${counts}: ${ran}`;
+  });
+  assert.deepEqual(outcomes, [
+    '0: 2 passed, 0 failed: a,b',
+    '0: 2 passed, 0 failed: a,a',
+    '0: 1 passed, 0 failed: a',
+    '1: 0 passed, 1 failed: ',
+    '1: 0 passed, 1 failed: ',
+    '1: 0 passed, 0 failed: ',
+  ]);
+});
+
+test('a path may be typed in any form, and a wrong one is explained', (t) => {
+  const run = checkoutWith(t, { 'fruit/apple': testOf(), other: testOf() });
+  for (const path of ['./test/fruit/', 'test/../test/fruit/apple.test.ts', 'test/fruit/*']) {
+    assert.deepEqual(run(0, path).ran, ['fruit/apple'], path);
+  }
+  for (const [args, advice] of [
+    [['apple'], 'test/fruit/apple.test.ts'],
+    [['test/dist/fruit/apple.test.js'], 'test/fruit/apple.test.ts'],
+    [['test/fruit/aple.test.ts'], 'test/fruit\n'],
+    [['test', '--test-name-pattern', 'one'], '--name PATTERN'],
+    [['test', '--name', '('], '--name PATTERN'],
+  ] as const) {
+    const { status, stderr, ran } = run(0, ...args);
+    assert.deepEqual([status, ran], [2, []]);
+    assert.ok(stderr.includes(advice) && !stderr.includes('    at '), stderr);
+  }
 });
 
 test('the summary of a run repeats why a test failed', () => {

@@ -1,0 +1,45 @@
+#!/usr/bin/env bash
+# Builds, and runs one benchmark. The header of its source file describes its options.
+# Usage: npm run bench [-- [NAME] OPTION... | -- --list]
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+# The name, the source in bench/, and what it measures. The first is the default.
+BENCHMARKS='throughput macro rates, latency and CPU time beside Apache and the limit of the runtime
+failover failover the pause in writes after a kill or a planned stop of the leader
+crashes crashes what Curator and kazoo notice of a killed leader
+network network what clients notice of network faults (root)
+overload overload the latency of a well-behaved client while others flood the server
+idle idle the CPU time of idle members
+proxy proxy the latency, CPU time and memory of the proxy, and the pause of a move
+large-tree large-tree the start with ten million znodes, and bytes on disk for each write
+watches watches many watches that fire together
+scale scale what observers and sessions cost the leader, in the simulator
+cost write-cost instructions, system calls and allocations of a write (strace, Valgrind)
+scrub scrub the latency of writes with and without a scrub
+console console the latency of clients while a console is open, and its memory
+clients clients/main our client beside the Java client, kazoo and node-zookeeper-client
+recipes recipes requests, memory and time of the recipes at two sizes
+smoke smoke loose thresholds that catch a tenfold slowdown'
+
+list() {
+  while read -r name file text; do
+    printf '%-11s %-22s %s\n' "$name" "bench/$file.ts" "$text"
+  done <<<"$BENCHMARKS"
+}
+
+chosen=throughput
+case ${1:-} in
+  --list | --help) list && exit ;;
+  '' | -*) ;;
+  *) chosen=$1 && shift ;;
+esac
+file=$(awk -v name="$chosen" '$1 == name { print $2 }' <<<"$BENCHMARKS")
+if [ -z "$file" ]; then
+  { echo "Unknown benchmark \"$chosen\". These exist:" && list; } >&2
+  exit 2
+fi
+flags=()
+if [ "$chosen" = recipes ]; then flags=(--expose-gc); fi
+bash scripts/build.sh
+exec node ${flags[@]+"${flags[@]}"} "bench/dist/bench/$file.js" "$@"
