@@ -54,7 +54,7 @@ export function runLaneProcess(order: Omit<LaneOrder, 'progressFile'>): Promise<
       const lines = [
         `FAILED: the server "${server}" died with exit code ${code} and signal ${signal}`,
         `${readFileSync(progressFile, 'utf8')}; again:`,
-        `  npm run test:fuzz -- --server ${server} --seed ${seed} --count ${count}`,
+        `  npm run night -- fuzz --server ${server} --seed ${seed} --count ${count}`,
       ];
       rmSync(folder, { recursive: true });
       resolve(report ?? { lines, isGood: false, cells: null });

@@ -74,7 +74,7 @@ async function overSockets(wanted: number): Promise<void> {
     passed++;
   } catch (error) {
     console.log(`FAILED over sockets with seed ${seed}: ${String(error)}; again:`);
-    console.log(`  npm run test:fuzz -- --seed ${seed} --count 0 --sockets ${wanted}`);
+    console.log(`  npm run night -- fuzz --seed ${seed} --count 0 --sockets ${wanted}`);
     failed++;
   }
 }

@@ -72,7 +72,7 @@ export function failureLines(
     `FAILED on the server "${kind.name}": ${failure.message}`,
     ...failure.events.map((event) => `  log: ${event.slice(0, COLUMNS * 2)}`),
     `seed ${seed}, batch ${failure.batchIndex}, whose own seed is ${failure.batchSeed}; again:`,
-    `  npm run test:fuzz -- --server ${kind.name} --seed ${seed} --until ${failure.batchIndex}`,
+    `  npm run night -- fuzz --server ${kind.name} --seed ${seed} --until ${failure.batchIndex}`,
   ];
   if (shrunk === null) return [...lines, 'it does not come again on a new server'];
   const count = shrunk.batches.reduce((sum, batch) => sum + inputCount(batch), 0);

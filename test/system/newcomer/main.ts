@@ -1,17 +1,18 @@
 /**
- * `main.js [test] [start]`, as root: the two commands of README.md, each in a fresh clone of HEAD,
- * for a user without privileges or tools. A warning is a failure. The default is both.
+ * `main.js [test] [change] [start]`, as root: the two commands of README.md and the first change of
+ * CONTRIBUTING.md, in fresh clones of HEAD, for a user without privileges or tools. A warning is a
+ * failure. The default is all three.
  */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ManualPage } from '../manual/manual-page.ts';
 import { Newcomer, prepareMachine } from './newcomer.ts';
 
-const STEPS = ['test', 'start'];
+const STEPS = ['test', 'change', 'start'];
 const FIRST_STEPS = fileURLToPath(new URL('./first-steps.js', import.meta.url));
 const PRIVATE_NETWORK = ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
 
@@ -19,7 +20,7 @@ const steps = process.argv.length > 2 ? process.argv.slice(2) : STEPS;
 assert.deepEqual(
   steps.filter((step) => !STEPS.includes(step)),
   [],
-  'expected "test" or "start"',
+  'expected "test", "change" or "start"',
 );
 assert.equal(process.getuid?.(), 0, 'only root can run commands as another user');
 
@@ -37,6 +38,17 @@ await tester.run(
     ? `TIMEFORMAT='Elapsed: %R s; CPU: %U s user, %S s system'; time { ${command}; }`
     : 'npm ci',
 );
+
+if (steps.includes('change')) {
+  const commands = new ManualPage('CONTRIBUTING.md').block('npm test -- ').split('\n');
+  const narrowest = commands.findLast((line) => line.startsWith('npm test -- ')) ?? '';
+  await tester.run(narrowest);
+  const source = join(tester.checkout, 'packages/server/src/tree/data-tree.ts');
+  appendFileSync(source, "throw new Error('broken on purpose');\n");
+  const broken = tester.start(`{ ${narrowest}\n} 2>&1 | grep -m 1 -o 'Error: broken on purpose'`);
+  assert.equal(await broken.ended, 0, 'the tests ran stale code');
+  assert.equal(await tester.start(`{ ${narrowest}\n} >/dev/null 2>&1`).ended, 1);
+}
 
 if (steps.includes('start')) {
   // The ports of the README are fixed, so the servers get a network of their own. There is no
