@@ -2,12 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
+import { BACKUP_METRICS } from '#server/cli/snapshot/archive-metrics.js';
 import { METRICS } from '#server/peer/view/metrics.js';
 import { expressionsOf } from './dashboard-expressions.ts';
 
 /** Metrics of prom-client, Prometheus and kube-state-metrics. */
 const OTHERS = /^(process|nodejs|kube_cronjob)_\w+$|^up$/;
-const OF_BACKUP = ['zabra_backup_complete_timestamp_seconds', 'zabra_backup_snapshot_failing'];
+const OF_BACKUP = BACKUP_METRICS.map(({ name }) => name);
 const FUNCTIONS = new Set([
   'sum',
   'max',

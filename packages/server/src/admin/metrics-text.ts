@@ -16,6 +16,12 @@ import { type Family, familiesOf, type MetricNames, nameIn, rowId } from './metr
 /** The server methods that the health port calls. They return immediately, without I/O. */
 export type HealthSource = Pick<Peer, 'status' | 'metrics'>;
 
+/** The only `zabra_` metric of a server that is not in `METRICS`, and so not in `mntr`. */
+export const BUDGET_METRIC = {
+  name: 'zabra_memory_budget_bytes',
+  help: 'Memory budget set by -Xmx or zabra.memory, in bytes; 0 if neither is set',
+} as const;
+
 export class MetricsText {
   readonly contentType: string;
   readonly #source: HealthSource;
@@ -33,11 +39,7 @@ export class MetricsText {
     this.contentType = this.#process.contentType;
     collectDefaultMetrics({ register: this.#process, eventLoopMonitoringPrecision: NEVER_MS });
     this.#updateLag = replaceEventLoopLag(this.#process);
-    new Gauge({
-      name: 'zabra_memory_budget_bytes',
-      help: 'Memory budget set by -Xmx or zabra.memory, in bytes; 0 if neither is set',
-      registers: [this.#process],
-    }).set(memoryBytes);
+    new Gauge({ ...BUDGET_METRIC, registers: [this.#process] }).set(memoryBytes);
   }
 
   async read(): Promise<string> {

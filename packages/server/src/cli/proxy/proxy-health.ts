@@ -64,7 +64,8 @@ export async function serveHealth(
   say('info', `Serving health checks on ${formatHostPort({ host: at.host, port })}`);
 }
 
-function registryOf(status: ProxyStatus, members: readonly HostPort[]): Registry {
+/** docs/reference/metrics.md is generated from the metrics that this registers. */
+export function registryOf(status: ProxyStatus, members: readonly HostPort[]): Registry {
   const registry = new Registry();
   const about = (name: string, help: string) => {
     return { name: `zabra_proxy_${name}`, help, registers: [registry] };

@@ -15,31 +15,51 @@ interface Watches {
 
 const LIMITS = { requestMsMax: 3000, stillMsMax: 10_000 };
 
-function archiveMetrics(ranges: readonly Range[], { watch, snapshots }: Watches): string {
-  const range = ranges.at(-1);
-  const seconds = (timeMs = 0): number => timeMs / 1000;
-  const gauges = [
-    [
-      'complete_timestamp_seconds',
-      'Time up to which the backup contains every transaction',
-      seconds(range?.untilMs),
-    ],
-    ['last_transaction_timestamp_seconds', 'Time of the last transaction', seconds(range?.lastMs)],
-    ['stalled', '1 while the backup cannot advance, otherwise 0', Number(watch.isStalled)],
-    [
-      'snapshot_failing',
-      '1 while the backup cannot take a snapshot that is due, otherwise 0',
-      Number(snapshots.isFailing),
-    ],
-    ['gaps', 'Number of gaps in the archived history', Math.max(0, ranges.length - 1)],
-    [
-      'timeline',
-      'Current timeline number, which increases when the ensemble is restored or replaced',
-      range?.timeline ?? 0,
-    ],
-  ] as const;
-  const lines = gauges.map(([suffix, help, value]) => {
-    const name = `zabra_backup_${suffix}`;
+interface Gauge {
+  readonly name: string;
+  readonly help: string;
+  readonly read: (ranges: readonly Range[], watches: Watches) => number;
+}
+
+const seconds = (timeMs = 0): number => timeMs / 1000;
+
+/** docs/reference/metrics.md is generated from this table. */
+export const BACKUP_METRICS: readonly Gauge[] = [
+  {
+    name: 'zabra_backup_complete_timestamp_seconds',
+    help: 'Time up to which the backup contains every transaction',
+    read: (ranges) => seconds(ranges.at(-1)?.untilMs),
+  },
+  {
+    name: 'zabra_backup_last_transaction_timestamp_seconds',
+    help: 'Time of the last transaction',
+    read: (ranges) => seconds(ranges.at(-1)?.lastMs),
+  },
+  {
+    name: 'zabra_backup_stalled',
+    help: '1 while the backup cannot advance, otherwise 0',
+    read: (_, { watch }) => Number(watch.isStalled),
+  },
+  {
+    name: 'zabra_backup_snapshot_failing',
+    help: '1 while the backup cannot take a snapshot that is due, otherwise 0',
+    read: (_, { snapshots }) => Number(snapshots.isFailing),
+  },
+  {
+    name: 'zabra_backup_gaps',
+    help: 'Number of gaps in the archived history',
+    read: (ranges) => Math.max(0, ranges.length - 1),
+  },
+  {
+    name: 'zabra_backup_timeline',
+    help: 'Current timeline number, which increases when the ensemble is restored or replaced',
+    read: (ranges) => ranges.at(-1)?.timeline ?? 0,
+  },
+];
+
+function archiveMetrics(ranges: readonly Range[], watches: Watches): string {
+  const lines = BACKUP_METRICS.map(({ name, help, read }) => {
+    const value = read(ranges, watches);
     return `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${name} ${value}\n`;
   });
   return lines.join('');
