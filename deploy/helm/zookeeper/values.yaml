@@ -62,7 +62,8 @@ ioThreads: 0
 heapSize: null
 # System properties, as -Dname=value. They override the chart's defaults.
 jvmFlags: ''
-fourlwCommandsWhitelist: ruok,srvr,stat,mntr,conf,isro
+# The recommended four-letter words. They reveal no session IDs or znode data.
+fourlwCommandsWhitelist: ruok,srvr,stat,mntr,conf,isro,hash,topc
 # One of error, warn, info or debug.
 logLevel: info
 autopurge:

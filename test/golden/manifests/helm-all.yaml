@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ioThreads=2 --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set console.enabled=true --set console.url=https://zk.example.com --set console.existingSecret=zk-console --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources 774b4518a209d307
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ioThreads=2 --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set console.enabled=true --set console.url=https://zk.example.com --set console.existingSecret=zk-console --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources ebef64e3bb2ee759
 ---
 # Source: zookeeper/templates/network-policy.yaml
 apiVersion: networking.k8s.io/v1
@@ -148,7 +148,7 @@ data:
     maxSessionTimeout=40000
     autopurge.snapRetainCount=5
     autopurge.purgeInterval=1
-    4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro
+    4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro,hash,topc
     standaloneEnabled=false
     reconfigEnabled=true
     quorumListenOnAllIPs=true
@@ -160,7 +160,7 @@ data:
     quorum.auth.learnerRequireSasl=true
     quorum.auth.serverRequireSasl=true
     extendedTypesEnabled=true
-  checksum: "6065319ca0e2a22c2c89c84337ac10b6ccc4328a7ec6dfcdc8097a8cdd68c99b"
+  checksum: "a832d9314ff385cd2e9b38d241e488ab44df8cc4c9fbb6fa0be44c527e5ffd29"
   members: "5"
   replicas: "5"
   fixed: "ordinals.start=1,persistence.enabled=true,persistence.layout=zabra,containerPorts.client=2181,containerPorts.follower=2888,containerPorts.election=3888"
@@ -462,9 +462,9 @@ metadata:
     zabra/access: 404081ca/1
     zabra/chart: zookeeper
     zabra/layout: zabra
-    zabra/pod-checksum: fece3c20324697c21dbc203ae3c502067f318fc435e24669f299a4b5e904c881
+    zabra/pod-checksum: b4f370fe9413082384c9a977d3b7d938c853b85f9b5bce88926cffb5d03d94db
     zabra/replicas: "5"
-    zabra/values: 7e4ff6c1/1
+    zabra/values: 0b7bf9f0/1
 spec:
   serviceName: my-zookeeper-headless
   replicas: 5
@@ -489,7 +489,7 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: zookeeper
       annotations:
-        checksum/configuration: "6065319ca0e2a22c2c89c84337ac10b6ccc4328a7ec6dfcdc8097a8cdd68c99b"
+        checksum/configuration: "a832d9314ff385cd2e9b38d241e488ab44df8cc4c9fbb6fa0be44c527e5ffd29"
         checksum/logins: "44a205398840ce01e5e35aace4a0ed5faff27dd22625e7095b0d5a4bdfd9e9c7"
     spec:
       serviceAccountName: "my-zookeeper"
@@ -556,7 +556,7 @@ spec:
         - name: ZABRA_FIRST_ORDINAL
           value: "1"
         - name: ZABRA_REVISION_CONFIG
-          value: ZGF0YURpcj0vdmFyL2xpYi96b29rZWVwZXIvZGF0YQpkYXRhTG9nRGlyPS9sb2cKdGlja1RpbWU9MjAwMAppbml0TGltaXQ9MTAKc3luY0xpbWl0PTUKbWF4Q2xpZW50Q254bnM9NjAKbWluU2Vzc2lvblRpbWVvdXQ9NDAwMAptYXhTZXNzaW9uVGltZW91dD00MDAwMAphdXRvcHVyZ2Uuc25hcFJldGFpbkNvdW50PTUKYXV0b3B1cmdlLnB1cmdlSW50ZXJ2YWw9MQo0bHcuY29tbWFuZHMud2hpdGVsaXN0PXJ1b2ssc3J2cixzdGF0LG1udHIsY29uZixpc3JvCnN0YW5kYWxvbmVFbmFibGVkPWZhbHNlCnJlY29uZmlnRW5hYmxlZD10cnVlCnF1b3J1bUxpc3Rlbk9uQWxsSVBzPXRydWUKemFicmEuZW1wdHlOZWVkc0FsbFZvdGVycz10cnVlCnphYnJhLmhlYWx0aFBvcnQ9ODA4MAp6YWJyYS5sb2dMZXZlbD1pbmZvCnphYnJhLmlvVGhyZWFkcz0yCnF1b3J1bS5hdXRoLmVuYWJsZVNhc2w9dHJ1ZQpxdW9ydW0uYXV0aC5sZWFybmVyUmVxdWlyZVNhc2w9dHJ1ZQpxdW9ydW0uYXV0aC5zZXJ2ZXJSZXF1aXJlU2FzbD10cnVlCmV4dGVuZGVkVHlwZXNFbmFibGVkPXRydWU=
+          value: ZGF0YURpcj0vdmFyL2xpYi96b29rZWVwZXIvZGF0YQpkYXRhTG9nRGlyPS9sb2cKdGlja1RpbWU9MjAwMAppbml0TGltaXQ9MTAKc3luY0xpbWl0PTUKbWF4Q2xpZW50Q254bnM9NjAKbWluU2Vzc2lvblRpbWVvdXQ9NDAwMAptYXhTZXNzaW9uVGltZW91dD00MDAwMAphdXRvcHVyZ2Uuc25hcFJldGFpbkNvdW50PTUKYXV0b3B1cmdlLnB1cmdlSW50ZXJ2YWw9MQo0bHcuY29tbWFuZHMud2hpdGVsaXN0PXJ1b2ssc3J2cixzdGF0LG1udHIsY29uZixpc3JvLGhhc2gsdG9wYwpzdGFuZGFsb25lRW5hYmxlZD1mYWxzZQpyZWNvbmZpZ0VuYWJsZWQ9dHJ1ZQpxdW9ydW1MaXN0ZW5PbkFsbElQcz10cnVlCnphYnJhLmVtcHR5TmVlZHNBbGxWb3RlcnM9dHJ1ZQp6YWJyYS5oZWFsdGhQb3J0PTgwODAKemFicmEubG9nTGV2ZWw9aW5mbwp6YWJyYS5pb1RocmVhZHM9MgpxdW9ydW0uYXV0aC5lbmFibGVTYXNsPXRydWUKcXVvcnVtLmF1dGgubGVhcm5lclJlcXVpcmVTYXNsPXRydWUKcXVvcnVtLmF1dGguc2VydmVyUmVxdWlyZVNhc2w9dHJ1ZQpleHRlbmRlZFR5cGVzRW5hYmxlZD10cnVl
         - name: ZK_CLI_COMPAT
           value: ""
         - name: ZOO_CLIENT_PASSWORD_FILE

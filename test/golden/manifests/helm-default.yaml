@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 774b4518a209d307
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources ebef64e3bb2ee759
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -65,14 +65,14 @@ data:
     maxSessionTimeout=40000
     autopurge.snapRetainCount=5
     autopurge.purgeInterval=1
-    4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro
+    4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro,hash,topc
     standaloneEnabled=false
     reconfigEnabled=true
     quorumListenOnAllIPs=true
     zabra.emptyNeedsAllVoters=true
     zabra.healthPort=8080
     zabra.logLevel=info
-  checksum: "c2e0693850378e8c990128b1622fd9a6c0f91ad41c22064698bd7e8454259ee6"
+  checksum: "151440ab946a332e6f89f63f91775f554301c86699adbac2ebe6aa66e1a77e58"
   members: "3"
   replicas: "3"
   fixed: "ordinals.start=0,persistence.enabled=true,persistence.layout=zabra,containerPorts.client=2181,containerPorts.follower=2888,containerPorts.election=3888"
@@ -140,9 +140,9 @@ metadata:
     zabra/access: 6bde4ebe/1
     zabra/chart: zookeeper
     zabra/layout: zabra
-    zabra/pod-checksum: 32ba55fe6788522fe1fd30303afb6e148098c0def59e06c0a0fa93e450da1e3f
+    zabra/pod-checksum: 14ddea989aa0674ac0e07e4e0d930cc14ed4acc1f1a5f6f4287e58d687f1d27c
     zabra/replicas: "3"
-    zabra/values: 91f2262e/1
+    zabra/values: 8e7cc73f/1
 spec:
   serviceName: my-zookeeper-headless
   replicas: 3
@@ -165,7 +165,7 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: zookeeper
       annotations:
-        checksum/configuration: "c2e0693850378e8c990128b1622fd9a6c0f91ad41c22064698bd7e8454259ee6"
+        checksum/configuration: "151440ab946a332e6f89f63f91775f554301c86699adbac2ebe6aa66e1a77e58"
     spec:
       serviceAccountName: "my-zookeeper"
       automountServiceAccountToken: false
@@ -227,7 +227,7 @@ spec:
         - name: ZABRA_FIRST_ORDINAL
           value: "0"
         - name: ZABRA_REVISION_CONFIG
-          value: ZGF0YURpcj0vdmFyL2xpYi96b29rZWVwZXIvZGF0YQpkYXRhTG9nRGlyPS92YXIvbGliL3pvb2tlZXBlci9sb2cKdGlja1RpbWU9MjAwMAppbml0TGltaXQ9MTAKc3luY0xpbWl0PTUKbWF4Q2xpZW50Q254bnM9NjAKbWluU2Vzc2lvblRpbWVvdXQ9NDAwMAptYXhTZXNzaW9uVGltZW91dD00MDAwMAphdXRvcHVyZ2Uuc25hcFJldGFpbkNvdW50PTUKYXV0b3B1cmdlLnB1cmdlSW50ZXJ2YWw9MQo0bHcuY29tbWFuZHMud2hpdGVsaXN0PXJ1b2ssc3J2cixzdGF0LG1udHIsY29uZixpc3JvCnN0YW5kYWxvbmVFbmFibGVkPWZhbHNlCnJlY29uZmlnRW5hYmxlZD10cnVlCnF1b3J1bUxpc3Rlbk9uQWxsSVBzPXRydWUKemFicmEuZW1wdHlOZWVkc0FsbFZvdGVycz10cnVlCnphYnJhLmhlYWx0aFBvcnQ9ODA4MAp6YWJyYS5sb2dMZXZlbD1pbmZv
+          value: ZGF0YURpcj0vdmFyL2xpYi96b29rZWVwZXIvZGF0YQpkYXRhTG9nRGlyPS92YXIvbGliL3pvb2tlZXBlci9sb2cKdGlja1RpbWU9MjAwMAppbml0TGltaXQ9MTAKc3luY0xpbWl0PTUKbWF4Q2xpZW50Q254bnM9NjAKbWluU2Vzc2lvblRpbWVvdXQ9NDAwMAptYXhTZXNzaW9uVGltZW91dD00MDAwMAphdXRvcHVyZ2Uuc25hcFJldGFpbkNvdW50PTUKYXV0b3B1cmdlLnB1cmdlSW50ZXJ2YWw9MQo0bHcuY29tbWFuZHMud2hpdGVsaXN0PXJ1b2ssc3J2cixzdGF0LG1udHIsY29uZixpc3JvLGhhc2gsdG9wYwpzdGFuZGFsb25lRW5hYmxlZD1mYWxzZQpyZWNvbmZpZ0VuYWJsZWQ9dHJ1ZQpxdW9ydW1MaXN0ZW5PbkFsbElQcz10cnVlCnphYnJhLmVtcHR5TmVlZHNBbGxWb3RlcnM9dHJ1ZQp6YWJyYS5oZWFsdGhQb3J0PTgwODAKemFicmEubG9nTGV2ZWw9aW5mbw==
         - name: ZK_CLI_COMPAT
           value: ""
         ports:

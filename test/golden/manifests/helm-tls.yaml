@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources 774b4518a209d307
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources ebef64e3bb2ee759
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -65,7 +65,7 @@ data:
     maxSessionTimeout=40000
     autopurge.snapRetainCount=5
     autopurge.purgeInterval=1
-    4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro
+    4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro,hash,topc
     standaloneEnabled=false
     reconfigEnabled=true
     quorumListenOnAllIPs=true
@@ -88,7 +88,7 @@ data:
     ssl.quorum.trustStore.type=PEM
     ssl.quorum.hostnameVerification=true
     ssl.quorum.clientHostnameVerification=false
-  checksum: "ddb797011b0573f998c41012df36e59887ebeef928e8a342f19bac60cfa2266b"
+  checksum: "5048acd8474ca27155d26de8440f0c8fb444bedf0c707c0a7ce655d88418b87d"
   members: "3"
   replicas: "3"
   fixed: "ordinals.start=0,persistence.enabled=true,persistence.layout=zabra,containerPorts.client=2181,containerPorts.follower=2888,containerPorts.election=3888"
@@ -156,9 +156,9 @@ metadata:
     zabra/access: 841dd78a/1
     zabra/chart: zookeeper
     zabra/layout: zabra
-    zabra/pod-checksum: b1f715e2e539eb107e6f82fc05bfb85d081574540cf90dc83d9771e5fea0872d
+    zabra/pod-checksum: 2dad89f005c939e68f3ae9d781b166173dfaafea10e0cbcf075c909d0d3ddcd3
     zabra/replicas: "3"
-    zabra/values: 68f25b87/1
+    zabra/values: 99ab3141/1
 spec:
   serviceName: my-zookeeper-headless
   replicas: 3
@@ -181,7 +181,7 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: zookeeper
       annotations:
-        checksum/configuration: "ddb797011b0573f998c41012df36e59887ebeef928e8a342f19bac60cfa2266b"
+        checksum/configuration: "5048acd8474ca27155d26de8440f0c8fb444bedf0c707c0a7ce655d88418b87d"
     spec:
       serviceAccountName: "my-zookeeper"
       automountServiceAccountToken: false
@@ -246,7 +246,7 @@ spec:
         - name: ZABRA_FIRST_ORDINAL
           value: "0"
         - name: ZABRA_REVISION_CONFIG
-          value: ZGF0YURpcj0vdmFyL2xpYi96b29rZWVwZXIvZGF0YQpkYXRhTG9nRGlyPS92YXIvbGliL3pvb2tlZXBlci9sb2cKdGlja1RpbWU9MjAwMAppbml0TGltaXQ9MTAKc3luY0xpbWl0PTUKbWF4Q2xpZW50Q254bnM9NjAKbWluU2Vzc2lvblRpbWVvdXQ9NDAwMAptYXhTZXNzaW9uVGltZW91dD00MDAwMAphdXRvcHVyZ2Uuc25hcFJldGFpbkNvdW50PTUKYXV0b3B1cmdlLnB1cmdlSW50ZXJ2YWw9MQo0bHcuY29tbWFuZHMud2hpdGVsaXN0PXJ1b2ssc3J2cixzdGF0LG1udHIsY29uZixpc3JvCnN0YW5kYWxvbmVFbmFibGVkPWZhbHNlCnJlY29uZmlnRW5hYmxlZD10cnVlCnF1b3J1bUxpc3Rlbk9uQWxsSVBzPXRydWUKemFicmEuZW1wdHlOZWVkc0FsbFZvdGVycz10cnVlCnphYnJhLmhlYWx0aFBvcnQ9ODA4MAp6YWJyYS5sb2dMZXZlbD1pbmZvCnNlY3VyZUNsaWVudFBvcnQ9MjI4MQpjbGllbnQuY2VydFJlbG9hZD10cnVlCnNzbC5rZXlTdG9yZS5sb2NhdGlvbj0vZXRjL3pvb2tlZXBlci90bHMvdGxzLWNvbWJpbmVkLnBlbQpzc2wua2V5U3RvcmUudHlwZT1QRU0Kc3NsLnRydXN0U3RvcmUubG9jYXRpb249L2V0Yy96b29rZWVwZXIvdGxzL2NhLmNydApzc2wudHJ1c3RTdG9yZS50eXBlPVBFTQpzc2wuY2xpZW50SG9zdG5hbWVWZXJpZmljYXRpb249ZmFsc2UKc3NsLmNsaWVudEF1dGg9bmVlZApzc2xRdW9ydW09dHJ1ZQpzc2xRdW9ydW1SZWxvYWRDZXJ0RmlsZXM9dHJ1ZQpzc2wucXVvcnVtLmtleVN0b3JlLmxvY2F0aW9uPS9ldGMvem9va2VlcGVyL3Rscy90bHMtY29tYmluZWQucGVtCnNzbC5xdW9ydW0ua2V5U3RvcmUudHlwZT1QRU0Kc3NsLnF1b3J1bS50cnVzdFN0b3JlLmxvY2F0aW9uPS9ldGMvem9va2VlcGVyL3Rscy9jYS5jcnQKc3NsLnF1b3J1bS50cnVzdFN0b3JlLnR5cGU9UEVNCnNzbC5xdW9ydW0uaG9zdG5hbWVWZXJpZmljYXRpb249dHJ1ZQpzc2wucXVvcnVtLmNsaWVudEhvc3RuYW1lVmVyaWZpY2F0aW9uPWZhbHNl
+          value: ZGF0YURpcj0vdmFyL2xpYi96b29rZWVwZXIvZGF0YQpkYXRhTG9nRGlyPS92YXIvbGliL3pvb2tlZXBlci9sb2cKdGlja1RpbWU9MjAwMAppbml0TGltaXQ9MTAKc3luY0xpbWl0PTUKbWF4Q2xpZW50Q254bnM9NjAKbWluU2Vzc2lvblRpbWVvdXQ9NDAwMAptYXhTZXNzaW9uVGltZW91dD00MDAwMAphdXRvcHVyZ2Uuc25hcFJldGFpbkNvdW50PTUKYXV0b3B1cmdlLnB1cmdlSW50ZXJ2YWw9MQo0bHcuY29tbWFuZHMud2hpdGVsaXN0PXJ1b2ssc3J2cixzdGF0LG1udHIsY29uZixpc3JvLGhhc2gsdG9wYwpzdGFuZGFsb25lRW5hYmxlZD1mYWxzZQpyZWNvbmZpZ0VuYWJsZWQ9dHJ1ZQpxdW9ydW1MaXN0ZW5PbkFsbElQcz10cnVlCnphYnJhLmVtcHR5TmVlZHNBbGxWb3RlcnM9dHJ1ZQp6YWJyYS5oZWFsdGhQb3J0PTgwODAKemFicmEubG9nTGV2ZWw9aW5mbwpzZWN1cmVDbGllbnRQb3J0PTIyODEKY2xpZW50LmNlcnRSZWxvYWQ9dHJ1ZQpzc2wua2V5U3RvcmUubG9jYXRpb249L2V0Yy96b29rZWVwZXIvdGxzL3Rscy1jb21iaW5lZC5wZW0Kc3NsLmtleVN0b3JlLnR5cGU9UEVNCnNzbC50cnVzdFN0b3JlLmxvY2F0aW9uPS9ldGMvem9va2VlcGVyL3Rscy9jYS5jcnQKc3NsLnRydXN0U3RvcmUudHlwZT1QRU0Kc3NsLmNsaWVudEhvc3RuYW1lVmVyaWZpY2F0aW9uPWZhbHNlCnNzbC5jbGllbnRBdXRoPW5lZWQKc3NsUXVvcnVtPXRydWUKc3NsUXVvcnVtUmVsb2FkQ2VydEZpbGVzPXRydWUKc3NsLnF1b3J1bS5rZXlTdG9yZS5sb2NhdGlvbj0vZXRjL3pvb2tlZXBlci90bHMvdGxzLWNvbWJpbmVkLnBlbQpzc2wucXVvcnVtLmtleVN0b3JlLnR5cGU9UEVNCnNzbC5xdW9ydW0udHJ1c3RTdG9yZS5sb2NhdGlvbj0vZXRjL3pvb2tlZXBlci90bHMvY2EuY3J0CnNzbC5xdW9ydW0udHJ1c3RTdG9yZS50eXBlPVBFTQpzc2wucXVvcnVtLmhvc3RuYW1lVmVyaWZpY2F0aW9uPXRydWUKc3NsLnF1b3J1bS5jbGllbnRIb3N0bmFtZVZlcmlmaWNhdGlvbj1mYWxzZQ==
         - name: ZK_CLI_COMPAT
           value: ""
         ports:

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/observers # sources d7032b1e52fe736b
+# kustomize build deploy/kubernetes/production/overlays/observers # sources 53737dcd1d162d4f
 apiVersion: v1
 data:
   zoo.cfg: |
@@ -12,7 +12,8 @@ data:
     maxClientCnxns=60
     autopurge.snapRetainCount=5
     autopurge.purgeInterval=1
-    4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro
+    # The recommended four-letter words. They reveal no session IDs or znode data.
+    4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro,hash,topc
     # Allow membership changes at run time. Even a single server is an ensemble that can grow.
     standaloneEnabled=false
     reconfigEnabled=true
@@ -24,7 +25,7 @@ data:
     zabra.healthPort=8080
 kind: ConfigMap
 metadata:
-  name: zk-config-8467g7f2gh
+  name: zk-config-92489kc8bb
 ---
 apiVersion: v1
 kind: Service
@@ -204,7 +205,7 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       volumes:
       - configMap:
-          name: zk-config-8467g7f2gh
+          name: zk-config-92489kc8bb
         name: config
       - name: admin
         secret:
@@ -351,7 +352,7 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       volumes:
       - configMap:
-          name: zk-config-8467g7f2gh
+          name: zk-config-92489kc8bb
         name: config
       - name: admin
         secret:

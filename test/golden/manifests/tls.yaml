@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/tls # sources d7032b1e52fe736b
+# kustomize build deploy/kubernetes/production/overlays/tls # sources 53737dcd1d162d4f
 apiVersion: v1
 data:
   tls.cfg: |
@@ -30,7 +30,8 @@ data:
     maxClientCnxns=60
     autopurge.snapRetainCount=5
     autopurge.purgeInterval=1
-    4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro
+    # The recommended four-letter words. They reveal no session IDs or znode data.
+    4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro,hash,topc
     # Allow membership changes at run time. Even a single server is an ensemble that can grow.
     standaloneEnabled=false
     reconfigEnabled=true
@@ -42,7 +43,7 @@ data:
     zabra.healthPort=8080
 kind: ConfigMap
 metadata:
-  name: zk-config-588gg4h824
+  name: zk-config-gdt8cfgb8t
 ---
 apiVersion: v1
 kind: Service
@@ -212,7 +213,7 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       volumes:
       - configMap:
-          name: zk-config-588gg4h824
+          name: zk-config-gdt8cfgb8t
         name: config
       - name: admin
         secret:
