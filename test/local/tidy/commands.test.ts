@@ -48,6 +48,7 @@ const RUN_AS_THEY_STAND: readonly (readonly [test: string, ...pages: string[]])[
   ['test/integration/console/manual.test.ts', 'docs/guides/console.md'],
   ['test/system/kubernetes/page.ts', 'docs/guides/kubernetes-tutorial.md'],
   ['test/system/kubernetes/production-part.ts', 'docs/guides/kubernetes.md'],
+  ['test/integration/interop/helm-page.test.ts', 'docs/guides/helm.md'],
   ['test/system/kubernetes/gitops-part.ts', 'docs/guides/gitops.md'],
   ['test/system/kubernetes/bitnami-part.ts', 'docs/guides/kubernetes-migration.md'],
   ['test/integration/interop/kerberos-page.test.ts', 'docs/guides/kerberos.md'],
