@@ -1,6 +1,6 @@
 /**
  * Checks the recorded admission table: its size, its share of refusals, and that
- * `docs/internals/tls.md` explains every row in which Zabra differs.
+ * `docs/reference/tls.md` explains every row in which Zabra differs.
  */
 
 import assert from 'node:assert/strict';
@@ -63,7 +63,7 @@ test('every row in which Zabra differs has a documented reason', () => {
   assert.deepEqual(keysOf(unexplained), []);
 });
 
-test('docs/internals/tls.md lists the differences, and each of them still exists', () => {
+test('docs/reference/tls.md lists the differences, and each of them still exists', () => {
   const lines = SUITES.flatMap((suite) => {
     return suite.differences.map(({ rows: pattern, reason }) => {
       const rows = ROWS.filter((row) => row.suite === suite && pattern.test(row.key));
@@ -77,5 +77,5 @@ test('docs/internals/tls.md lists the differences, and each of them still exists
     });
   });
   const head = ['| port | Zabra admits more | difference |', '| --- | --- | --- |'];
-  expectTable('docs/internals/tls.md', 'admission', [...head, ...lines].join('\n'));
+  expectTable('docs/reference/tls.md', 'admission', [...head, ...lines].join('\n'));
 });

@@ -1,5 +1,5 @@
 /**
- * Checks that the table of Java equivalents in docs/internals/client.md lists exactly the public
+ * Checks that the table in docs/reference/other-clients.md lists exactly the public
  * methods of the Java client.
  */
 
@@ -20,8 +20,8 @@ function publicMethods(): Set<string> {
   return new Set([...listing.matchAll(/(\w+)\(/g)].map(([, name = '']) => name));
 }
 
-test('docs/internals/client.md lists every method of the Java client', () => {
-  const text = readFileSync(join(ROOT, 'docs/internals/client.md'), 'utf8');
+test('docs/reference/other-clients.md lists every method of the Java client', () => {
+  const text = readFileSync(join(ROOT, 'docs/reference/other-clients.md'), 'utf8');
   const table = /<!-- table: java -->\n([^]*?)<!-- end of table -->/.exec(text)?.[1] ?? '';
   const firstCells = table.split('\n').map((row) => /^\| ([^|]*) \|/.exec(row)?.[1] ?? '');
   const named = firstCells.flatMap((cell) => [...cell.matchAll(/`(\w+)`/g)].map(([, n = '']) => n));

@@ -1,5 +1,5 @@
 /**
- * R2: tests that each Curator and kazoo class in docs/internals/client.md works, in both
+ * R2: tests that each Curator and kazoo class in docs/reference/recipes.md works, in both
  * directions, with the recipe and the option that its table row names.
  */
 
@@ -161,7 +161,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
 
 /** `| recipe, ... | library | class | option |` */
 function rows(): readonly (readonly string[])[] {
-  const manual = readFileSync(join(ROOT, 'docs/internals/client.md'), 'utf8');
+  const manual = readFileSync(join(ROOT, 'docs/reference/recipes.md'), 'utf8');
   const found = manual.matchAll(/^\| `(\w+)`.*? \| (Curator|kazoo) \| `([\w.]+)` \|(.*)\|$/gm);
   return [...found].map((row) => row.slice(1));
 }

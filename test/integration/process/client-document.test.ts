@@ -17,7 +17,7 @@ import { ROOT } from './server-process.ts';
 const run = promisify(execFile);
 const TIMEOUT_MS = 60_000;
 
-const PAGES = ['docs/guides/client.md', 'docs/reference/client.md', 'docs/internals/client.md'];
+const PAGES = ['docs/guides/client.md', 'docs/reference/client.md'];
 const TEXT = PAGES.map((page) => readFileSync(join(ROOT, page), 'utf8')).join('\n');
 
 interface Example {

@@ -31,7 +31,7 @@ test('the specification of the client protocol has the same tables where it has 
 test('docs/reference/configuration.md has the tables of the registry of keys', () => {
   const tables = keyTables(readFileSync(`${ROOT}docs/reference/configuration.md`, 'utf8'));
   for (const [name, table] of tables) {
-    const page = name === 'accepted' ? 'internals/ignored-keys' : 'reference/configuration';
+    const page = name === 'accepted' ? 'reference/ignored-keys' : 'reference/configuration';
     expectTable(`docs/${page}.md`, name, table);
     assert.doesNotMatch(table, /\|  \|$/m, 'A key has no meaning: write it into the last column');
   }

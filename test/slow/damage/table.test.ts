@@ -1,7 +1,7 @@
 /**
  * Applies each kind of damage to each kind of file, in each situation, on a simulated ensemble.
  * Every case must be repaired without an operator. ZABRA_REWRITE=1 writes the table in
- * docs/internals/formats.md.
+ * docs/reference/repair.md.
  */
 
 import assert from 'node:assert/strict';
@@ -82,7 +82,7 @@ function expectRepaired(
   drill.expectEverything();
 }
 
-test('every kind of damage to every kind of file is repaired, as formats.md says', () => {
+test('every kind of damage to every kind of file is repaired, as repair.md says', () => {
   const lines = [
     ['file', 'damage', ...SITUATIONS],
     Array<string>(2 + SITUATIONS.length).fill('---'),
@@ -105,7 +105,7 @@ test('every kind of damage to every kind of file is repaired, as formats.md says
     }
   }
   expectTable(
-    'docs/internals/formats.md',
+    'docs/reference/repair.md',
     'damage',
     lines.map((line) => `| ${line.join(' | ')} |`).join('\n'),
   );
