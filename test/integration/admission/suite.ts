@@ -27,7 +27,7 @@ export interface Scenario {
 export interface Difference {
   /** Matches the keys of the rows: `port | settings | credential`. */
   readonly rows: RegExp;
-  /** For `docs/internals/tls.md`: what Zabra does, what Apache does, and why. */
+  /** For `docs/reference/tls.md`: what Zabra does, what Apache does, and why. */
   readonly reason: string;
 }
 

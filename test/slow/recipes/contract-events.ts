@@ -1,5 +1,5 @@
 /**
- * The events of the recipes' contract (docs/internals/client.md). Each is injected into one
+ * The events of the recipes' contract (docs/reference/recipes.md). Each is injected into one
  * request.
  */
 

@@ -14,7 +14,8 @@ import { hiddenFollowerCount, type LimitRatios, type MemberState } from './membe
 import { addressOf } from './members.ts';
 
 const SHOWS_MORE =
-  'To see more, such as the causes of slow writes, set 4lw.commands.whitelist=srvr,mntr,hash,topc';
+  'To see more, such as the causes of slow writes, set ' +
+  '4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro,hash,topc';
 
 const LOG_IN = 'Log in, for example with a JAAS file in CLIENT_JVMFLAGS';
 const WHITELIST = '4lw.commands.whitelist';

@@ -1,6 +1,6 @@
 /**
  * Names the causes of slow or refused writes, for `zabra status` and the console. The functions do
- * no I/O. docs/internals/tools.md states the same rules:
+ * no I/O. docs/reference/tools.md states the same rules:
  *
  * 1. A delay (a pause of the process, a log sync or a round trip) counts if it stands out from that
  *    of the other members, or is long by any standard. Members often have the same kind of disk, so

@@ -1,7 +1,7 @@
 /**
  * Damager: damages the files of running and stopped members during a simulation run, but only in
  * ways that the ensemble must tolerate. A majority of the members stays intact, and each fault is
- * detectable (docs/internals/formats.md, "Limits").
+ * detectable (docs/reference/repair.md, "Undetected damage").
  */
 
 import { counterOf, type Prng } from '@zabra/protocol';

@@ -148,6 +148,7 @@ it('statusJson reports the same as JSON', () => {
     version: '3.9.5',
     role: 'leader',
     clientCount: 4,
+    movableCount: null,
     watchCount: 2,
     dataBytes: 1000,
     diskFreeBytes: 50 * GIB,

@@ -1,6 +1,6 @@
 /**
  * The limit on the bytes of writes in flight, above which writes are held. See the limits on client
- * requests in docs/internals/overload.md.
+ * requests in docs/reference/limits.md.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
  * Defines the maximum length of client-supplied text, such as paths, in reports and logs. Lengths
  * are in UTF-16 code units. Longer text is cut off and marked as truncated.
- * docs/internals/authentication.md lists these limits.
+ * docs/reference/authentication.md lists these limits.
  */
 
 /** A path in `wchc`, `wchp`, `dump` and their AdminServer commands; a value of an audit line. */
