@@ -83,11 +83,6 @@ export class ServerContext {
     this.storage.checkpointBy(() => (config.digestEnabled && isTxn() ? this.state.digest() : null));
   }
 
-  /** The name of `storage` in the tables of metrics. */
-  get disk(): Storage {
-    return this.storage;
-  }
-
   get digestEvidence(): DigestEvidence {
     const { hi, lo } = this.state.digest();
     const { standing, copied, agreed } = this.state.agreement;

@@ -254,7 +254,7 @@ const OWN_METRICS: readonly MetricSpec[] = [
   gauge(
     'zabra_unsynced_log_bytes',
     'Bytes of the transaction log that are not yet synced to disk',
-    (v) => v.server.disk.unsyncedBytes,
+    (v) => v.server.storage.unsyncedBytes,
   ),
   // -1 if unknown.
   gauge('zabra_disk_free_bytes', 'Free disk space, in bytes', (v) =>
