@@ -40,6 +40,7 @@ admission the recorded admission table against Zabra, Apache 3.9.5 and 3.10.0 (p
 image-node npm test, the commands and the admission table on the Node of the image (peers)
 newest-node both README commands as a newcomer, and the commands, on Node 26 (root)
 compose compose files of the three replaced images, on data that Apache wrote (peers, root)
+site the site of the manual: its links, and its search and dark mode in a browser (root)
 release the image under 10,000 probes, the npm packages, the images for two architectures (root)
 kubernetes the tutorial, the production manifests and the chart on four nodes (root, Debian 12)'
 # Each runs alone, with the rest of the command line, and its exit status is this script's.
@@ -223,6 +224,11 @@ night_newest-node() {
 night_compose() {
   install_peers
   part 'compose files' bash test/system/image/with-compose.sh "${tests[@]}" test/system/compose
+}
+
+night_site() {
+  command -v chromium >/dev/null || part 'install Chromium' apt-get install -y -q chromium
+  part 'site' "${tests[@]}" test/system/site
 }
 
 night_release() {

@@ -15,8 +15,8 @@ const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
 
 /** Folders with generated files or recorded output, which are not checked. */
 const FOREIGN =
-  /^(?:\.git|data|coverage|\.cache|test\/golden)$|(?:^|\/)(?:node_modules|dist|older)$/;
-const WRITTEN_BY_TOOLS = new Set(['package-lock.json']);
+  /^(?:\.git|data|coverage|\.cache|test\/golden)$|(?:^|\/)(?:node_modules|dist|older|\.temp)$/;
+const WRITTEN_BY_TOOLS = new Set(['package-lock.json', 'site/package-lock.json']);
 const TEXT = /\.(?:tsx?|mjs|js|json|md|sh|txt|yaml|yml|cfg|css|html|svg)$|\.ci\/run$|^bin\//;
 
 /** All files, in a fixed order. */

@@ -1,0 +1,38 @@
+/**
+ * Configures the search, which runs in the browser. VitePress sends these functions there as text,
+ * so they must not refer to anything outside themselves.
+ */
+
+export const search = {
+  provider: 'local',
+  options: {
+    detailedView: true,
+    miniSearch: {
+      options: {
+        // Also indexes the parts of a name, so that "session timeout" finds `maxSessionTimeout`.
+        tokenize: (text) =>
+          text
+            .replaceAll(/&#?\w+;/g, ' ')
+            .split(/[^\p{L}\p{N}]+/u)
+            .flatMap((word) => {
+              const parts = word.split(/(?<=[a-z])(?=[A-Z])/);
+              return parts.length > 1 ? [word, ...parts] : [word];
+            }),
+      },
+      searchOptions: {
+        tokenize: (text) => text.split(/[^\p{L}\p{N}]+/u),
+        combineWith: 'AND',
+        fuzzy: (term) => (term.length > 5 ? 1 : false),
+        boost: { title: 4, text: 2, titles: 1 },
+        // Long sections are mostly reference tables, so length counts less than by default.
+        bm25: { k: 1.2, b: 0.3, d: 0.5 },
+        // Pages for users come first. The specification alone is a third of the text.
+        boostDocument: (id) => {
+          if (/\/docs\/internals\/(?:spec|adr)\//.test(id)) return 0.1;
+          if (/\.ja\.html|\/client-api\.html/.test(id)) return 0.4;
+          return /\/docs\/(?:guides|reference)\/|\/README\.html/.test(id) ? 1 : 0.3;
+        },
+      },
+    },
+  },
+};
