@@ -15,7 +15,7 @@ export const markdown = {
   theme: { light: 'github-light-default', dark: 'github-dark-default' },
   config(md) {
     md.disable('emoji');
-    md.use(keepText).use(rewriteLinks).use(drawDiagrams);
+    md.use(keepText).use(rewriteLinks).use(drawDiagrams).use(drawCheckboxes).use(wrapLongNames);
   },
 };
 
@@ -54,5 +54,22 @@ function drawDiagrams(md) {
     const { info, content } = tokens[index];
     if (info.trim() !== 'mermaid') return fence(tokens, index, ...rest);
     return renderDiagram(content, md.utils.escapeHtml(content));
+  };
+}
+
+function drawCheckboxes(md) {
+  const { text } = md.renderer.rules;
+  md.renderer.rules.text = (tokens, index, ...rest) => {
+    const html = text(tokens, index, ...rest);
+    return index === 0 ? html.replace(/^\[ \] /, '<input type="checkbox"> ') : html;
+  };
+}
+
+/** Lets a long key wrap at its dots, so that it does not push a table's last column out of view. */
+function wrapLongNames(md) {
+  md.renderer.rules.code_inline = (tokens, index) => {
+    const { content } = tokens[index];
+    const html = md.utils.escapeHtml(content);
+    return `<code>${content.length > 16 ? html.replaceAll(/\.(?=[a-z])/gi, '.<wbr>') : html}</code>`;
   };
 }

@@ -18,9 +18,19 @@ export const search = {
               const parts = word.split(/(?<=[a-z])(?=[A-Z])/);
               return parts.length > 1 ? [word, ...parts] : [word];
             }),
+        // Lets "upgrade" find "Upgrading".
+        processTerm: (word) => {
+          const term = word.toLowerCase();
+          return /(?:ad|al|at|iz|ng|or|ur)ing$/.test(term)
+            ? [term, term.replace(/ing$/, 'e')]
+            : term;
+        },
       },
       searchOptions: {
-        tokenize: (text) => text.split(/[^\p{L}\p{N}]+/u),
+        processTerm: (word) => word.toLowerCase(),
+        // The prefix of a key is on almost every page, so an excerpt would show the wrong place.
+        tokenize: (text) =>
+          text.replaceAll(/\b(?:zabra|zookeeper)\.(?=\w)/g, '').split(/[^\p{L}\p{N}]+/u),
         combineWith: 'AND',
         fuzzy: (term) => (term.length > 5 ? 1 : false),
         boost: { title: 4, text: 2, titles: 1 },
@@ -30,6 +40,8 @@ export const search = {
         boostDocument: (id) => {
           if (/\/docs\/internals\/(?:spec|adr)\//.test(id)) return 0.1;
           if (/\.ja\.html|\/client-api\.html/.test(id)) return 0.4;
+          // The name of a key should lead to its definition.
+          if (id.includes('/reference/configuration.html')) return 1.6;
           return /\/docs\/(?:guides|reference)\/|\/README\.html/.test(id) ? 1 : 0.3;
         },
       },

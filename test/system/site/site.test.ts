@@ -5,8 +5,15 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import type { Server } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -68,7 +75,7 @@ function buildWith(markdown: string, env?: NodeJS.ProcessEnv) {
   const root = mkdtempSync(join(tmpdir(), 'zabra-site-'));
   try {
     const icon = 'packages/server/src/page/static/icon.svg';
-    for (const path of ['site/.vitepress', 'site/src', 'site/package.json', icon]) {
+    for (const path of ['site/.vitepress', 'site/src', 'site/package.json', 'docs/images', icon]) {
       cpSync(ROOT + path, join(root, path), { recursive: true });
     }
     symlinkSync(`${ROOT}site/node_modules`, join(root, 'site/node_modules'));
@@ -123,10 +130,11 @@ for (const width of [1280, 400]) {
       await results.first().click();
       await page.waitForURL(new URL(links[0] ?? '', url).href);
       await page.locator(`.VPDoc [id="${links[0]?.split('#')[1]}"]`).waitFor();
+      await screenshot(page, `search ${query} opened`);
     });
   }
 
-  it(`shows the pages with their images, and none scrolls sideways at ${width} pixels`, async () => {
+  it(`loads the images, and no page scrolls sideways at ${width} pixels`, async () => {
     for (const name of SAMPLE) {
       const page = await open(name, width);
       await page.evaluate('Promise.all([...document.images].map((image) => image.decode()))');
