@@ -24,7 +24,8 @@ function keepText(md) {
   const { rules } = md.renderer;
   rules.html_inline = rules.html_block = (tokens, index) => {
     const text = tokens[index].content.replaceAll(/<!--[^]*?-->/g, '');
-    return /^<br ?\/?>$/.test(text) ? text : md.utils.escapeHtml(text);
+    // The entity is the content of a heading's permalink, which VitePress adds as HTML.
+    return /^(?:<br ?\/?>|&ZeroWidthSpace;)$/.test(text) ? text : md.utils.escapeHtml(text);
   };
   const render = md.renderer.render.bind(md.renderer);
   md.renderer.render = (...args) => render(...args).replaceAll('{{', '&#123;&#123;');
@@ -70,6 +71,7 @@ function wrapLongNames(md) {
   md.renderer.rules.code_inline = (tokens, index) => {
     const { content } = tokens[index];
     const html = md.utils.escapeHtml(content);
-    return `<code>${content.length > 16 ? html.replaceAll(/\.(?=[a-z])/gi, '.<wbr>') : html}</code>`;
+    const wrapped = html.replaceAll(/\.(?=[a-z]{4})/gi, '.<wbr>');
+    return `<code>${content.length > 16 ? wrapped : html}</code>`;
   };
 }

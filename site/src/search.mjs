@@ -13,9 +13,9 @@ export const search = {
         tokenize: (text) =>
           text
             .replaceAll(/&#?\w+;/g, ' ')
-            .split(/[^\p{L}\p{N}]+/u)
+            .split(/[^\p{L}\p{N}_]+/u)
             .flatMap((word) => {
-              const parts = word.split(/(?<=[a-z])(?=[A-Z])/);
+              const parts = word.split(/_|(?<=[a-z])(?=[A-Z])/);
               return parts.length > 1 ? [word, ...parts] : [word];
             }),
         // Lets "upgrade" find "Upgrading".
@@ -30,7 +30,7 @@ export const search = {
         processTerm: (word) => word.toLowerCase(),
         // The prefix of a key is on almost every page, so an excerpt would show the wrong place.
         tokenize: (text) =>
-          text.replaceAll(/\b(?:zabra|zookeeper)\.(?=\w)/g, '').split(/[^\p{L}\p{N}]+/u),
+          text.replaceAll(/\b(?:zabra|zookeeper)\.(?=\w)/g, '').split(/[^\p{L}\p{N}_]+/u),
         combineWith: 'AND',
         fuzzy: (term) => (term.length > 5 ? 1 : false),
         boost: { title: 4, text: 2, titles: 1 },
@@ -39,7 +39,8 @@ export const search = {
         // Pages for users come first. The specification alone is a third of the text.
         boostDocument: (id) => {
           if (/\/docs\/internals\/(?:spec|adr)\//.test(id)) return 0.1;
-          if (/\.ja\.html|\/client-api\.html/.test(id)) return 0.4;
+          // The translation and the reference of the Node client concern only some users.
+          if (/\.ja\.html|\/reference\/(?:client|other-clients)\b/.test(id)) return 0.5;
           // The name of a key should lead to its definition.
           if (id.includes('/reference/configuration.html')) return 1.6;
           return /\/docs\/(?:guides|reference)\/|\/README\.html/.test(id) ? 1 : 0.3;

@@ -43,6 +43,7 @@ const SEARCHES = {
   restore: ['guides/backups'],
   'session timeout': ['reference/guarantees', 'reference/configuration'],
   'zabra.ioThreads': ['reference/server', 'reference/configuration'],
+  zabra_disk_free_bytes: ['reference/metrics'],
 };
 
 const faults: string[] = [];
@@ -184,7 +185,7 @@ it('reads Markdown as GitHub does', () => {
   assert.ok(html.includes('Set &lt;name&gt; to {{ value }} or <code>{{ .Values }}</code> {.kept}'));
   assert.ok(html.includes(`href="${REPOSITORY}/blob/HEAD/site/package.json"`));
   assert.ok(html.includes(`href="${REPOSITORY}/tree/HEAD/packages"`));
-  assert.doesNotMatch(html, /!-- hidden/);
+  assert.doesNotMatch(html, /!-- hidden|&amp;ZeroWidthSpace/);
 });
 
 it("shows a link to a file as text if the repository's address is unknown", () => {
