@@ -50,9 +50,10 @@ export async function compareRun(
   { ports, hidden }: { readonly ports: Ports; readonly hidden: HiddenPaths },
   peer: ApachePeer,
 ): Promise<RunResult> {
+  const isEnsemble = ports.realLeader !== undefined;
   const [real, ours] = await Promise.all([
-    ServerRun.begin(ports.real, root),
-    ServerRun.begin(ports.ours, root),
+    ServerRun.begin(ports.real, root, isEnsemble ? 'padded' : 'pipelined'),
+    ServerRun.begin(ports.ours, root, isEnsemble ? 'separate' : 'pipelined'),
   ]);
   const performed: PerformedStep[] = [];
   let mismatch: Mismatch | null = null;

@@ -18,6 +18,9 @@ export interface Pending {
   readonly request: number;
 }
 
+/** As `Pending.request`, it leaves the reply out of the transcript. */
+export const UNRECORDED = -3;
+
 const HEADER_BYTES = 16;
 /** The number of wait intervals after which a server is considered unresponsive. */
 const SILENCE_PIECES = 20;
@@ -168,6 +171,7 @@ export class Link {
       return;
     }
     const { request, opcode } = this.#match(xid);
+    if (request === UNRECORDED) return;
     const body = decodeBody(r, opcode, err, this.#names);
     this.#entries.push({ kind: 'reply', request, opcode, xid, zxid, err, body });
   }

@@ -7,7 +7,7 @@
 import { JuteWriter, OPEN_ACL_UNSAFE, OpCode, READ_ACL_UNSAFE, Xid } from '@zabra/protocol';
 import { SUPER_PASSWORD } from './acls.ts';
 import { encodeConnect, encodeRequest } from './encode.ts';
-import { Link, type Pending } from './link.ts';
+import { Link, type Pending, UNRECORDED } from './link.ts';
 import { Names } from './names.ts';
 import {
   type BatchStep,
@@ -23,6 +23,15 @@ import type { Entry, StepTranscript } from './transcript.ts';
 
 const PING: Request = { xid: Xid.PING, opcode: OpCode.ping, fields: [], cut: 0 };
 const CLOSE: Request = { xid: 9, opcode: OpCode.closeSession, fields: [], cut: 0 };
+const FAILING_WRITE: Request = {
+  xid: 10,
+  opcode: OpCode.delete,
+  fields: [
+    { t: 'path', v: '/no-such-znode' },
+    { t: 'int', v: -1 },
+  ],
+  cut: 0,
+};
 const SETUP_TIMEOUT_MS = 7_200_000;
 const PIECE_DELAY_MS = 1;
 
@@ -66,30 +75,43 @@ function setupRequests(): Request[] {
   ];
 }
 
+/**
+ * In an ensemble, Zabra uses a zxid for each reconnection (ADR 55), and Apache does not. To keep the
+ * zxids comparable, both get the requests only after the handshake, and Apache a failing write
+ * before them.
+ */
+export type Reconnection = 'pipelined' | 'separate' | 'padded';
+
 export class ServerRun {
   readonly #port: number;
+  readonly #reconnection: Reconnection;
   readonly #names: Names;
   readonly #links: (Link | null)[];
   /** Connections that a new one of the same slot has replaced. */
   readonly #old: (Link | null)[];
 
-  private constructor(port: number, names: Names) {
+  private constructor(port: number, names: Names, reconnection: Reconnection) {
     this.#port = port;
+    this.#reconnection = reconnection;
     this.#names = names;
     this.#links = Array.from({ length: SLOT_COUNT }, () => null);
     this.#old = Array.from({ length: SLOT_COUNT }, () => null);
   }
 
   /** Creates the run's subtree. Zxids are relative to the end of this setup. */
-  static async begin(port: number, root: string): Promise<ServerRun> {
+  static async begin(
+    port: number,
+    root: string,
+    reconnection: Reconnection = 'pipelined',
+  ): Promise<ServerRun> {
     const names = new Names(root, 0);
-    const setup = new ServerRun(port, names);
+    const setup = new ServerRun(port, names, reconnection);
     const transcript = await setup.perform(setupStep('setup', 'new', setupRequests()));
     const created = transcript[0]?.some(
       (entry) => entry.kind === 'reply' && entry.opcode === OpCode.create && entry.err === 0,
     );
     if (created !== true) throw new Error(`Cannot make ${root} on the server at port ${port}`);
-    return new ServerRun(port, new Names(root, names.lastZxid));
+    return new ServerRun(port, new Names(root, names.lastZxid), reconnection);
   }
 
   get lastZxid(): number {
@@ -141,8 +163,22 @@ export class ServerRun {
     this.#links[slot] = link;
     const w = new JuteWriter(256);
     encodeConnect(w, step, this.#names);
+    if (step.session.kind === 'resume' && this.#reconnection !== 'pipelined') {
+      link.send(w.toBytes(), []);
+      await link.settle();
+      if (!link.accepted) return;
+      if (this.#reconnection === 'padded') await this.#useZxid(link);
+      w.reset();
+    }
     const pending = this.#encode(w, step.requests);
     link.send(w.toBytes(), pending);
+    await link.settle();
+  }
+
+  async #useZxid(link: Link): Promise<void> {
+    const w = new JuteWriter(64);
+    encodeRequest(w, FAILING_WRITE, this.#names);
+    link.send(w.toBytes(), [{ ...FAILING_WRITE, request: UNRECORDED }]);
     await link.settle();
   }
 

@@ -145,6 +145,8 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
   upgrade(request: OpRequest, timeoutMs: number): void {
     const { sessionHi: hi, sessionLo: lo } = request;
     this.#upgrades = [...this.#upgrades, { hi, lo, timeoutMs }];
+    // The session's next requests must find it, even if only the next role orders the upgrade.
+    this.#tracker.track(hi, lo, timeoutMs, this.#server.exactNowMs());
     this.#order(request, null, this);
   }
 

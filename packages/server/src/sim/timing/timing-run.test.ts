@@ -14,6 +14,7 @@ it("keeps the clients of a deposed leader whose log ends with the ensemble's fir
 for (const [seed, what] of [
   [11_251, 'ends an episode only when its dead links are gone'],
   [11_261, 'lets an observer that rejoins a follower disconnect a local session with a write'],
+  [327_082_098_930, 'answers a session that is upgraded while its leader steps down'],
 ] as const) {
   it(what, () => assert.equal(simulateTiming(seed, null).failure, null));
 }
