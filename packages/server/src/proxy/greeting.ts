@@ -51,6 +51,8 @@ export class Greeting implements SocketOwner {
   #link: ProxySocket;
   #member = 0;
   #sinceMs = 0;
+  /** Until a member accepts the TCP connection, or the outage has been reported. */
+  #mayBeCutOff = true;
 
   /** Without `isHandshake`, the request is the start of something else, such as `ruok`. */
   constructor(
@@ -110,9 +112,13 @@ export class Greeting implements SocketOwner {
 
   onClosed(reason: string): void {
     const context = this.#context;
-    context.note(this.#member, `Cannot connect to ${context.nameOf(this.#member)}: ${reason}`);
     this.cancel();
-    context.suspects.add(this.#member);
+    this.#onFailed();
+    // A member rightly closes a connection that sends neither a handshake nor a command.
+    if (this.#isHandshake || !this.#link.isDialed) {
+      context.note(this.#member, `Cannot connect to ${context.nameOf(this.#member)}: ${reason}`);
+      context.suspects.add(this.#member);
+    }
     if (this.#untried.length === 0) this.#onOver(null);
     else this.#link = this.#dial();
   }
@@ -120,8 +126,16 @@ export class Greeting implements SocketOwner {
   /** The last member gets as much time as the client allows. */
   tick(): void {
     const msMax = Math.min(this.#link.isDialed ? ANSWER_MS_MAX : DIAL_MS_MAX, this.#shareMs);
-    const isLate = this.#context.nowMs - this.#sinceMs > msMax && this.#untried.length > 0;
-    if (isLate) this.onClosed('it does not answer');
+    if (this.#context.nowMs - this.#sinceMs <= msMax) return;
+    if (this.#untried.length > 0) this.onClosed('it does not answer');
+    else this.#onFailed();
+  }
+
+  #onFailed(): void {
+    if (this.#link.isDialed) this.#mayBeCutOff = false;
+    if (!this.#mayBeCutOff || this.#untried.length > 0) return;
+    this.#mayBeCutOff = false;
+    this.#context.isCutOff = true;
   }
 
   cancel(): void {

@@ -25,6 +25,8 @@ export class ProxyContext {
   readonly links = new Map<number, ProxySocket>();
   /** The members that have failed a connection, and have sent nothing since. */
   readonly suspects = new Set<number>();
+  /** A client's connection has found no member that accepts, and no dial has succeeded since. */
+  isCutOff = false;
   nowMs = 0;
   #lastId = 0;
   /** By member, what was last logged about it. */

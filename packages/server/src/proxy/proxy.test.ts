@@ -77,3 +77,41 @@ it('lets no input of a client or its members affect another client, or leave a s
   });
   fc.assert(property, { seed: 86, numRuns: 300 });
 });
+
+/** What a member does with a dial: refuse it, lose it, or accept it and then close or hang. */
+type Fate = 'refuses' | 'drops' | 'closes' | 'hangs';
+
+/** Connects a client at 0 s. Returns whether the proxy listens after each period of 6 s. */
+function listeningAfter(periods: readonly (readonly Fate[])[]): boolean[] {
+  const proxy = new ZooKeeperProxy({ listen: { host: 'p', port: 2181 }, members: MEMBERS }, 1);
+  const request = arrivingRequest();
+  let isListening = true;
+  let nowMs = 0;
+  proxy.onClientBytes(proxy.onClientOpen().id, request, 0, request.length);
+  return periods.map((fates) => {
+    for (const untilMs = nowMs + 6000; nowMs < untilMs; nowMs += 20) {
+      proxy.onClock(nowMs, nowMs);
+      proxy.endTurn();
+      const dials = [...proxy.ready.dials];
+      isListening = proxy.ready.listens.at(-1)?.open ?? isListening;
+      proxy.ready.clear();
+      for (const { host, output } of dials) {
+        const fate = fates[MEMBERS.findIndex((member) => member.host === host)];
+        if (fate === 'closes' || fate === 'hangs') proxy.onDialed(output.id);
+        if (fate === 'closes' || fate === 'refuses') proxy.onLinkClosed(output.id, fate);
+      }
+    }
+    return isListening;
+  });
+}
+
+it('refuses connections exactly while no member accepts one', () => {
+  const fate = fc.constantFrom<Fate>('refuses', 'drops', 'closes', 'hangs');
+  const fates = fc.tuple(fate, fate, fate);
+  const accepts = (all: readonly Fate[]) => all.includes('closes') || all.includes('hangs');
+  const property = fc.property(fates, fates, (first, second) => {
+    const expected = [accepts(first), accepts(first) || accepts(second)];
+    assert.deepEqual(listeningAfter([first, second]), expected);
+  });
+  fc.assert(property, { seed: 86, numRuns: 300 });
+});

@@ -7,6 +7,7 @@
 import { formatHostPort, type HostPort, Prng } from '@zabra/protocol';
 import type { Machine } from '../peer/api/machine.ts';
 import type { ListenKind, Output, Ready } from '../peer/api/ready.ts';
+import { Outage } from './outage.ts';
 import { ProxiedClient } from './proxied-client.ts';
 import { ProxyContext, type ProxyCounts } from './proxy-context.ts';
 
@@ -24,6 +25,7 @@ export interface ProxyConfig {
 }
 
 export interface ProxyStatus {
+  /** Stays true during an outage, which a restart of the proxy would not end. */
   readonly isListening: boolean;
   readonly counts: Readonly<ProxyCounts>;
   /** The open connections to each member, and how many of all could move. */
@@ -40,6 +42,10 @@ export class ZooKeeperProxy implements Machine {
   readonly #busy = new Set<ProxiedClient>();
   /** The client that each link serves. */
   readonly #owners = new Map<number, ProxiedClient>();
+  /** The port of the last request to listen, and the real one. They differ if the first is 0. */
+  #requestedPort = 0;
+  #port: number;
+  #outage: Outage | null = null;
   #nextHome: number;
   #wallMs: number | null = null;
   #sweepAtMs = 0;
@@ -48,13 +54,20 @@ export class ZooKeeperProxy implements Machine {
 
   constructor(config: ProxyConfig, seed: number) {
     this.#config = config;
+    this.#port = config.listen.port;
     this.#context = new ProxyContext(config.members, new Prng(seed));
     this.ready = this.#context.ready;
     this.#nextHome = this.#context.prng.below(config.members.length);
   }
 
   start(): void {
-    this.ready.listens.push({ kind: 'client', ...this.#config.listen, open: true });
+    this.#listen(true);
+  }
+
+  #listen(open: boolean): void {
+    if (open) this.#requestedPort = this.#port;
+    const { host } = this.#config.listen;
+    this.ready.listens.push({ kind: 'client', host, port: this.#requestedPort, open });
   }
 
   /** The monotonic clock stands still while the host is suspended, but the wall clock does not. */
@@ -74,6 +87,7 @@ export class ZooKeeperProxy implements Machine {
 
   onListening(_kind: ListenKind, host: string, port: number): void {
     this.#isListening = true;
+    this.#port = port;
     const members = this.#config.members.map((member) => formatHostPort(member)).join(',');
     this.#context.log('info', `Listening on ${formatHostPort({ host, port })} for ${members}`);
   }
@@ -108,6 +122,7 @@ export class ZooKeeperProxy implements Machine {
   onDialed(id: number): void {
     const link = this.#context.links.get(id);
     if (link !== undefined) link.isDialed = true;
+    this.#context.isCutOff = false;
   }
 
   onLinkBytes(id: number, buffer: Uint8Array, start: number, end: number): void {
@@ -137,6 +152,7 @@ export class ZooKeeperProxy implements Machine {
     // The process may have been paused since the turn began.
     this.#onStalled(this.ready.turnMs());
     if (nowMs >= this.#sweepAtMs) {
+      this.#outage?.tick();
       this.#sweepAtMs = nowMs + SWEEP_MS;
       for (const client of this.#clients.values()) this.#busy.add(client);
     }
@@ -146,9 +162,19 @@ export class ZooKeeperProxy implements Machine {
       });
     }
     const isStopping = this.#stopAtMs < Number.POSITIVE_INFINITY;
+    if (!isStopping) this.#followOutage();
     if (isStopping && (this.#clients.size === 0 || nowMs >= this.#stopAtMs)) {
       this.ready.exit = { code: 0, reason: 'stopped' };
     }
+  }
+
+  #followOutage(): void {
+    const { isCutOff } = this.#context;
+    if (isCutOff === (this.#outage !== null)) return;
+    if (isCutOff) this.#context.log('warn', 'Refusing connections until a member can be reached');
+    this.#outage?.end();
+    this.#outage = isCutOff ? new Outage(this.#context) : null;
+    this.#listen(!isCutOff);
   }
 
   /** An application that stops at the same time gets a moment to close its session. */
@@ -157,7 +183,7 @@ export class ZooKeeperProxy implements Machine {
     this.#context.log('info', 'Stopping');
     this.#stopAtMs = this.#context.nowMs + STOP_MS_MAX;
     this.#isListening = false;
-    this.ready.listens.push({ kind: 'client', ...this.#config.listen, open: false });
+    this.#listen(false);
   }
 
   status(): ProxyStatus {
