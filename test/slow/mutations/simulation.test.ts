@@ -42,7 +42,7 @@ function simulationOf(mutation: Mutation): [string, string] {
   if (isAged) return ['aged-run.js', 'simulateAged'];
   if (hasTiming) return ['timing/timing-run.js', 'simulateTiming'];
   if (mutation.hasProxy) return ['proxy/proxy-run.js', 'simulateProxy'];
-  if (hasScarcity) return ['scarcity/scarcity-run.js', 'simulateSiege'];
+  if (hasScarcity) return ['scarcity/scarcity-run.js', 'simulateFloods'];
   if (hasSickMember) return ['scarcity/sick-member-run.js', 'simulateSickMember'];
   return ['simulation.js', hasDamage ? 'simulateDamage' : 'simulate'];
 }

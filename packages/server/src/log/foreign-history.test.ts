@@ -30,6 +30,25 @@ test('Storage truncates its history on TRUNC, including snapshots', () => {
   assert.deepEqual(restarted(disk).ledger.entries, host.appended);
 });
 
+test('Storage truncates unapplied transactions without reading what precedes them', (t) => {
+  for (const keptCount of [1, 150, 399, 400]) {
+    const disk = new MemoryDisk();
+    const host = started(disk, { snapCount: 100_000 });
+    for (let round = 0; round < 100; round++) {
+      appendMany(host, 4, 30_000);
+      host.settle();
+    }
+    const wanted = host.appended.slice(0, keptCount);
+    const { mock } = t.mock.method(disk, 'read');
+    assert.equal(host.storage.truncate(makeZxid(1, keptCount), true), 'started');
+    host.settle();
+    const readBytes = mock.calls.reduce((sum, { result = 0 }) => sum + result, 0);
+    assert.deepEqual(host.truncations, [true]);
+    assert.ok(readBytes < 4 << 20, `${readBytes} bytes of 12 MB`);
+    assert.deepEqual(restarted(disk).ledger.entries, wanted);
+  }
+});
+
 test('Storage does not guess the meaning of an ambiguous TRUNC', () => {
   const disk = new MemoryDisk();
   const host = started(disk);

@@ -61,14 +61,15 @@ export class LogHistory implements CursorOwner {
    * null if the files may not be used. With `isPreferred`, their size does not matter.
    */
   open(afterZxid: number, untilZxid: number, isPreferred: boolean): LogCursor | null {
-    const { port, options } = this.#parts;
+    const { port, options, txnLog } = this.#parts;
     if (options.snapshotSizeFactor < 0 || untilZxid > this.syncedZxid) return null;
     const segments = listSegments(port.reader);
     const first = segments.findLastIndex(({ zxid }) => zxid <= afterZxid + 1);
     const segment = segments[first];
     if (segment === undefined || !this.#isUsable(segment)) return null;
     if (!isPreferred && !this.#isWorthIt(segments.slice(first + 1))) return null;
-    const start = { segment, position: 0, windowBytes: WINDOW_BYTES };
+    const position = txnLog.index.positionOf(afterZxid, segment.zxid);
+    const start = { segment, position, windowBytes: WINDOW_BYTES };
     const cursor = new LogCursor(port, options.recordBytesMax, this, afterZxid, start);
     this.#cursors.add(cursor);
     return cursor;

@@ -21,7 +21,7 @@ import {
   type TreeDigest,
 } from './storage-types.ts';
 import { listSegments, surveyDirectories } from './survey.ts';
-import { mayTruncate, Truncation } from './truncation.ts';
+import { mayTruncate, Truncation, type TruncationRequest } from './truncation.ts';
 import type { LogPosition } from './txn-log.ts';
 
 /** The largest multiplier for the amount of a snapshot that is written per turn. */
@@ -54,7 +54,7 @@ export class StorageWork {
   #job: SnapshotJob | null = null;
   #installation: Installation | null = null;
   /** The zxid of a TRUNC that is waiting for running work to finish, or null. */
-  #truncateZxid: number | null = null;
+  #truncationRequest: TruncationRequest | null = null;
   #truncation: Truncation | null = null;
   #isSnapshotDue = false;
   /** The current multiplier, from 1 to HURRY_MAX. */
@@ -114,7 +114,7 @@ export class StorageWork {
   }
 
   get isTruncating(): boolean {
-    return this.#truncateZxid !== null || this.#truncation !== null;
+    return this.#truncationRequest !== null || this.#truncation !== null;
   }
 
   get wantsSnapshot(): boolean {
@@ -189,7 +189,8 @@ export class StorageWork {
   }
 
   /** Returns false if the file names already show that the truncation is impossible. */
-  truncate(zxid: number): boolean {
+  truncate(request: TruncationRequest): boolean {
+    const { zxid } = request;
     const { port, txnLog, log } = this.#parts;
     const survey = surveyDirectories(port.reader);
     if (!mayTruncate(survey, zxid, txnLog.lastLoggedZxid)) return false;
@@ -197,7 +198,7 @@ export class StorageWork {
     this.#job?.abort();
     this.#history.closeAll();
     this.scrub.restart();
-    this.#truncateZxid = zxid;
+    this.#truncationRequest = request;
     txnLog.isClosed = true;
     return true;
   }
@@ -243,7 +244,7 @@ export class StorageWork {
   step(bytesMax: number): boolean {
     if (this.#isSettling) this.#goOn();
     if (this.#job !== null) return this.#stepJob(this.#job, bytesMax);
-    if (this.#truncateZxid !== null) this.#beginTruncation(this.#truncateZxid);
+    if (this.#truncationRequest !== null) this.#beginTruncation(this.#truncationRequest);
     return this.#truncation !== null && this.#stepTruncation(this.#truncation, bytesMax);
   }
 
@@ -254,10 +255,10 @@ export class StorageWork {
     return result === 'more';
   }
 
-  #beginTruncation(zxid: number): void {
+  #beginTruncation(request: TruncationRequest): void {
     if (this.#purger.isBusy || !this.#parts.txnLog.isSynced) return;
-    this.#truncation = new Truncation(this.#parts, zxid);
-    this.#truncateZxid = null;
+    this.#truncation = new Truncation(this.#parts, request);
+    this.#truncationRequest = null;
   }
 
   #stepTruncation(truncation: Truncation, bytesMax: number): boolean {
@@ -268,7 +269,7 @@ export class StorageWork {
     txnLog.isClosed = false;
     if (result === 'done') {
       txnLog.reset(truncation.lastZxid, listSegments(port.reader).at(-1)?.zxid ?? ZXID_NONE);
-      this.snapshotZxid = truncation.baseZxid;
+      this.snapshotZxid = truncation.baseZxid ?? this.snapshotZxid;
       this.#purger.forget();
     }
     // The in-memory state may be ahead of the disk until the caller has run recovery.

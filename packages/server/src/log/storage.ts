@@ -305,14 +305,15 @@ export class Storage {
 
   /**
    * Handles TRUNC. After `started`, nothing may be appended until `listener.onTruncated`. If the
-   * state in memory has a later transaction, the caller must then `recover`.
+   * state in memory has a later transaction, the caller must then `recover`. If it has none,
+   * `isUnapplied` makes the truncation quick.
    */
-  truncate(zxid: number): 'started' | 'impossible' {
+  truncate(zxid: number, isUnapplied = false): 'started' | 'impossible' {
     assert(
       this.#sink === null && !this.#work.isTruncating,
       'Cannot truncate while storage is busy',
     );
-    return this.#work.truncate(zxid) ? 'started' : 'impossible';
+    return this.#work.truncate({ zxid, isUnapplied }) ? 'started' : 'impossible';
   }
 
   /** True when a snapshot is due and none is being written. */

@@ -7,6 +7,10 @@
  * will remain. That requires an older snapshot with valid checksums, followed by a log without
  * gaps. If the check passes, this class records the planned truncation in the file `zabra.intent`,
  * and then changes the files. That record lets the server complete the truncation after a crash.
+ *
+ * The check reads a whole snapshot and its log, while the server's clients wait. It is therefore
+ * omitted if only unapplied transactions are removed. No recovery follows then, and a later one
+ * would read nothing that it would not have read anyway.
  */
 
 import { counterOf, ZXID_NONE } from '@zabra/protocol';
@@ -18,9 +22,16 @@ import { SnapshotCheck } from './snapshot-reader.ts';
 import { SnapshotSource } from './snapshot-source.ts';
 import type { StorageParts } from './storage-parts.ts';
 import { type NamedFile, type Survey, segmentsFrom, surveyDirectories } from './survey.ts';
+import { TailSearch } from './tail-search.ts';
 
 /** `impossible`: nothing has changed on disk. */
 export type TruncationStep = 'more' | 'wait' | 'done' | 'impossible';
+
+export interface TruncationRequest {
+  readonly zxid: number;
+  /** The state in memory has none of the transactions that are removed. */
+  readonly isUnapplied: boolean;
+}
 
 const NO_SINK: ReplaySink = { applyTxn: () => undefined, txnError: null, digest: { hi: 0, lo: 0 } };
 
@@ -30,34 +41,47 @@ export class Truncation {
   readonly #survey: Survey;
   /** Snapshots not above the zxid, newest first. */
   readonly #bases: NamedFile[];
+  #search: TailSearch | null = null;
   #base: NamedFile | null = null;
   #check: SnapshotCheck | null = null;
   #replay: Replay | null = null;
   #isCutting = false;
   #isDone = false;
+  /** Once it is done, the last zxid in the files. */
+  lastZxid: number = ZXID_NONE;
 
-  constructor(parts: StorageParts, zxid: number) {
+  constructor(parts: StorageParts, { zxid, isUnapplied }: TruncationRequest) {
     this.#parts = parts;
     this.#zxid = zxid;
     this.#survey = surveyDirectories(parts.port.reader);
     this.#bases = this.#survey.snapshots.filter((file) => file.zxid <= zxid);
+    const segment = this.#survey.segments.findLast((file) => file.zxid <= zxid);
+    const keepsSnapshots = this.#bases.length === this.#survey.snapshots.length;
+    if (isUnapplied && keepsSnapshots && segment !== undefined) {
+      this.#search = new TailSearch(parts, segment, zxid);
+    }
   }
 
-  /** Once it is done, the last zxid in the files. */
-  get lastZxid(): number {
-    return this.#replay?.lastZxid ?? ZXID_NONE;
-  }
-
-  /** Once it is done, the zxid of the snapshot from which the server would recover. */
-  get baseZxid(): number {
-    return this.#base?.zxid ?? ZXID_NONE;
+  /** Once it is done, the snapshot from which the server would recover; null if it is unchanged. */
+  get baseZxid(): number | null {
+    return this.#base?.zxid ?? null;
   }
 
   step(bytesMax: number): TruncationStep {
     if (this.#isDone) return 'done';
     if (this.#isCutting) return 'wait';
+    if (this.#search !== null) return this.#stepSearch(this.#search, bytesMax);
     if (this.#replay !== null) return this.#stepReplay(this.#replay, bytesMax);
     return this.#stepCheck(bytesMax) ? 'more' : 'impossible';
+  }
+
+  #stepSearch(search: TailSearch, bytesMax: number): TruncationStep {
+    if (search.step(bytesMax)) return 'more';
+    this.#search = null;
+    // A snapshot or an epoch mark may stand for the zxid, which the full check finds out.
+    if (search.end === null) return 'more';
+    this.#cut({ end: search.end, lastZxid: this.#zxid });
+    return 'wait';
   }
 
   #stepCheck(bytesMax: number): boolean {
@@ -100,7 +124,8 @@ export class Truncation {
     return 'wait';
   }
 
-  #cut({ end, lastZxid }: Replay): void {
+  #cut({ end, lastZxid }: Pick<Replay, 'end' | 'lastZxid'>): void {
+    this.lastZxid = lastZxid;
     const intent: Intent = {
       kind: 'truncate',
       zxid: lastZxid,

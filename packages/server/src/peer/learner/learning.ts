@@ -258,7 +258,7 @@ export class Learning extends RoleHost implements LearnerHost {
       'Learner',
       `Truncating log to get in sync with the leader 0x${zxidToHex(zxid)}`,
     );
-    if (this.server.storage.truncate(zxid) === 'impossible') {
+    if (this.server.storage.truncate(zxid, !needsReload) === 'impossible') {
       this.#truncationEnd = 'impossible';
       return;
     }
