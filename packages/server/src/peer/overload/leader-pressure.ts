@@ -111,8 +111,10 @@ export class LeaderPressure {
   /** Also called before the first write of a term. */
   decide(): void {
     const { writes, ledger, memorySlackBytes } = this.#own;
-    for (const { headroom } of this.#electorate.leader.handlers.values()) {
-      headroom.atCost ??= writes.appliedCost;
+    for (const learner of this.#electorate.leader.handlers.values()) {
+      // A report cannot include the committed transactions that its sender has yet to receive.
+      learner.headroom.atCost ??=
+        writes.appliedCost - (learner.isFarBehind ? learner.behindBytes : 0);
     }
     const own = this.#ownRoom;
     const rooms = [own, ...this.#followers.map((one) => this.#roomOf(one))];

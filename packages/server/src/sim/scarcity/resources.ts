@@ -68,6 +68,14 @@ export class Resources {
     this.setOtherBytes(server, -(this.#scarcity.diskBytes[server.sid - 1] as number));
   }
 
+  /** A member keeps space for a snapshot of its own tree. The tree may outgrow that in its absence. */
+  isOutgrown(server: SimServer<Peer>, others: readonly SimServer<Peer>[]): boolean {
+    const bytesOf = (one: SimServer<Peer>) => one.machine?.state.database.snapshotBytes ?? 0;
+    const [freeBytes, neededBytes] = [this.freeBytesOf(server), Math.max(...others.map(bytesOf))];
+    const isAbsent = server.machine?.status().serving === false;
+    return isAbsent && bytesOf(server) <= freeBytes && freeBytes < neededBytes;
+  }
+
   /** Whether the disk is above the manual's threshold for locks, with some of them to spare. */
   takesLocks(server: SimServer<Peer>): boolean {
     const { deletionBytes } = (server.machine as Peer).state.database;

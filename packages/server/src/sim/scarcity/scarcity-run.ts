@@ -150,6 +150,10 @@ class ScarcityRun {
   /** A member that misses some locks may need a snapshot from the leader. */
   #restart(): void {
     const fixture = this.#fixture;
+    const { servers } = fixture.ensemble;
+    for (const server of servers) {
+      if (this.#resources.isOutgrown(server, servers)) this.#resources.enlarge(server);
+    }
     const sid = fixture.prng.pick(fixture.sids);
     fixture.server(sid).kill();
     fixture.run(fixture.prng.pick([50, 1500]));
