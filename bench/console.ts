@@ -3,7 +3,7 @@
  * time until the first page of 300,000 children shows, and the console's memory on a large tree.
  * It fails if a target is missed.
  *
- *   npm run bench:console -- --rounds N (9) --znodes N (3000000; 0 measures only latency)
+ *   npm run bench -- console --rounds N (9) --znodes N (3000000; 0 measures only latency)
  *     --shared: the console and its visitor compete with the servers for the CPU
  */
 

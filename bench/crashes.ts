@@ -2,7 +2,7 @@
  * Counts what Curator and kazoo notice when the leader is killed under their pipelined writes, with
  * Zabra and with Apache. It fails if clients of Zabra notice more than one crash in 25.
  *
- *   npm run bench:crashes     --rounds N (50)
+ *   npm run bench -- crashes     --rounds N (50)
  */
 
 import { execFileSync } from 'node:child_process';

@@ -4,7 +4,7 @@
  * machine affects both. Apache has no leadership transfer, so ours is compared with its graceful
  * stop by SIGTERM.
  *
- *   npm run bench:failover
+ *   npm run bench -- failover
  *     --rounds N (50)   events of each kind per system
  *     --block N (5)     rounds before switching to the other system
  *     --peer RELEASE    compares with an earlier release instead, such as zabra-0.4.0

@@ -2,9 +2,9 @@
  * Measures a standalone server with millions of znodes of 100 B: how long it takes to start from a
  * snapshot, beside release 0.2.0, and how many bytes it writes to disk for each write of 100 B.
  *
- *   npm run bench:large-tree -- start [--znodes N (10000000)] [--rounds N (3)]
- *   npm run bench:large-tree -- disk [--znodes N (3000000)] [--rounds N (2)]
- *   npm run bench:large-tree -- replay [--znodes N (1000000)] [--rounds N (5)]
+ *   npm run bench -- large-tree start [--znodes N (10000000)] [--rounds N (3)]
+ *   npm run bench -- large-tree disk [--znodes N (3000000)] [--rounds N (2)]
+ *   npm run bench -- large-tree replay [--znodes N (1000000)] [--rounds N (5)]
  *
  * `replay` measures the time that a million such writes in the log add to a start, beside 0.3.0.
  * Its floor is the time to read and verify that log without applying it.

@@ -2,7 +2,7 @@
  * Applies the same network faults to Zabra and to Apache, and reports what clients noticed. Needs
  * root. `test/system/network/audience.ts` describes the clients.
  *
- *   npm run bench:network     --rounds N (3)
+ *   npm run bench -- network     --rounds N (3)
  */
 
 import { execFileSync } from 'node:child_process';

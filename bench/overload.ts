@@ -3,7 +3,7 @@
  * follower, on three servers of ours and three of Apache's in alternating rounds. It fails if ours
  * hold an election or lose a session or a connection; a missed latency goal is only reported.
  *
- *   npm run bench:overload -- --only SCENARIO --rounds N (5, or 21 for reconnects) --seconds S (3)
+ *   npm run bench -- overload --only SCENARIO --rounds N (5, or 21 for reconnects) --seconds S (3)
  *     --warm-up S (9)   seconds of unmeasured load on each system, while its code is compiled
  *     --starts N (1)    repeats the rounds on newly started servers
  *     --peer RELEASE    compares with an earlier release, such as zabra-0.3.0, or with the same

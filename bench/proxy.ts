@@ -2,7 +2,7 @@
  * Measures what `zabra proxy` costs: the latency that it adds to a read, its CPU time for each
  * request, its memory, and the pause of a move without and with many watches.
  *
- *   npm run bench:proxy
+ *   npm run bench -- proxy
  *     --rounds N (3)          each figure is the median of these, with the range
  *     --watches N (100000)
  */

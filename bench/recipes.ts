@@ -2,7 +2,7 @@
  * The recipes benchmark: what one change or one call costs, at full size and at a tenth of it, on a
  * standalone server. Exits with 1 if a limit is missed.
  *
- *   npm run bench:recipes
+ *   npm run bench -- recipes
  */
 
 import * as z from '@zabra/client';

@@ -3,7 +3,7 @@
  * to sockets, the bytes that it sends and receives, and the time in its own code. The time excludes
  * system calls, which the simulator does not make.
  *
- *   npm run bench:scale [-- observers | sessions]
+ *   npm run bench -- scale [observers | sessions]
  */
 
 import { OpCode, Prng } from '@zabra/protocol';

@@ -2,7 +2,7 @@
  * The scrub benchmark: write latency of three servers while all of them scrub, as a ratio to the
  * same servers while the scrub is paused. A second paused slice in each round shows the noise.
  *
- *   npm run bench:scrub -- --rounds N (90) --rate BYTES (the server's default)
+ *   npm run bench -- scrub --rounds N (90) --rate BYTES (the server's default)
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -4,7 +4,7 @@
  * event arrives, and the other sessions' latency during the two seconds allowed for delivery, or
  * until delivery ends if it takes longer.
  *
- *   npm run bench:watches
+ *   npm run bench -- watches
  *     --kind zabra            or apache-3.9.5, installed as for `npm run test:interop`
  *     --rate N (1000)         requests per second of the other sessions; one in five is a write
  *     --before S (5)          seconds of that load before the change

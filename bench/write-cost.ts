@@ -3,7 +3,7 @@
  * the JavaScript heap (from V8's GC log) and instructions in user mode (with Valgrind's callgrind).
  * These counts depend far less than times on what else the machine does.
  *
- *   npm run bench:cost [-- --quick]     --quick omits the instructions, which take minutes
+ *   npm run bench -- cost [--quick]     --quick omits the instructions, which take minutes
  */
 
 import { execFileSync, spawn } from 'node:child_process';

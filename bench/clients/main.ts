@@ -2,7 +2,7 @@
  * Compares our client, the Java client, kazoo and node-zookeeper-client on one Zabra server. They
  * run in alternation, and the table shows medians.
  *
- *   npm run bench:clients     --rounds N (5)  --seconds S (3)
+ *   npm run bench -- clients     --rounds N (5)  --seconds S (3)
  */
 
 import { execFileSync } from 'node:child_process';

@@ -1,4 +1,4 @@
-/** A short run of `npm run bench:crashes`. */
+/** A short run of `npm run bench -- crashes`. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';

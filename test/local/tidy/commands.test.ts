@@ -150,11 +150,13 @@ test('the headline figures match docs/reference/performance.md, and the version 
   const pauses = [...readme.matchAll(/^\| (SIG\w+ of the leader) \| (.+) \| (.+) \|$/gm)];
   assert.equal(pauses.length, 2);
   for (const [, event = '', ...stated] of pauses) assert.deepEqual(stated, medianPauses(event));
-  assert.deepEqual(introduction.match(/\d+ ms|[\d.]+ to [\d.]+/g), [
-    ...medianPauses('SIGKILL of the leader'),
-    ratioRange('reads 12 x 50, 1 KiB'),
-    ratioRange('writes 12 x 50, 1 KiB'),
-  ]);
+  const [, ...cutOff] = /^\| the leader cut off \| (.+) s \| (.+) s \|$/m.exec(readme) ?? [];
+  const row = `| the leader cut off for 15 s | ${cutOff.join(' / ')} |`;
+  assert.ok(read('docs/reference/performance.md').includes(row), row);
+  const tables = readme.slice(introduction.length);
+  for (const figure of introduction.match(/[\d.]+ m?s\b|[\d.]+ to [\d.]+/g) ?? []) {
+    assert.ok(tables.includes(`| ${figure} |`), `No table has ${figure}`);
+  }
   const { version, engines } = JSON.parse(read('packages/server/package.json')) as {
     readonly version: string;
     readonly engines: { readonly node: string };

@@ -1,4 +1,4 @@
-/** The network faults that the tests and `npm run bench:network` apply to real servers. */
+/** The network faults that the tests and `npm run bench -- network` apply to real servers. */
 
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
