@@ -76,8 +76,8 @@ function setupRequests(): Request[] {
 }
 
 /**
- * In an ensemble, Zabra uses a zxid for each reconnection (ADR 55), and Apache does not. To keep the
- * zxids comparable, both get the requests only after the handshake, and Apache a failing write
+ * In an ensemble, Zabra uses a zxid for each reconnection (ADR 55), and Apache does not. To keep
+ * the zxids comparable, both get the requests only after the handshake, and Apache a failing write
  * before them.
  */
 export type Reconnection = 'pipelined' | 'separate' | 'padded';

@@ -155,7 +155,7 @@ export class ServerUnderTest {
     this.fixture.regainRole();
     this.healthy.comeBack();
     this.#janitor.comeBack();
-    // Clients that stayed connected have not pinged meanwhile, and the next loss may follow at once.
+    // Clients that stayed connected have not pinged, and the next loss may follow at once.
     this.#keepAlive();
     this.fixture.run();
   }

@@ -1,7 +1,7 @@
 /**
- * Tracks the time in which no member accepts a TCP connection from the proxy. The proxy then refuses
- * connections too, because a Java client that can connect never concludes that its session has
- * expired. It dials the members by itself until one accepts.
+ * Tracks the time in which no member accepts a TCP connection from the proxy. The proxy then
+ * refuses connections too, because a Java client that can connect never concludes that its session
+ * has expired. It dials the members by itself until one accepts.
  */
 
 import type { ProxyContext } from './proxy-context.ts';

@@ -68,7 +68,7 @@ export class Resources {
     this.setOtherBytes(server, -(this.#scarcity.diskBytes[server.sid - 1] as number));
   }
 
-  /** A member keeps space for a snapshot of its own tree. The tree may outgrow that in its absence. */
+  /** A member keeps space for a snapshot of its tree, which may outgrow that in its absence. */
   isOutgrown(server: SimServer<Peer>, others: readonly SimServer<Peer>[]): boolean {
     const bytesOf = (one: SimServer<Peer>) => one.machine?.state.database.snapshotBytes ?? 0;
     const [freeBytes, neededBytes] = [this.freeBytesOf(server), Math.max(...others.map(bytesOf))];
