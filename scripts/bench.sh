@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds, and runs one benchmark. The header of its source file describes its options.
+# Builds, and runs one benchmark. `NAME --help` prints its options, from the header of its source.
 # Usage: npm run bench [-- [NAME] OPTION... | -- --list]
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -38,6 +38,9 @@ file=$(awk -v name="$chosen" '$1 == name { print $2 }' <<<"$BENCHMARKS")
 if [ -z "$file" ]; then
   { echo "Unknown benchmark \"$chosen\". These exist:" && list; } >&2
   exit 2
+fi
+if [ "${1:-}" = --help ]; then
+  exec sed -n '2,/\*\//{/\*\//!s/^ \* \{0,1\}//p;}' "bench/$file.ts"
 fi
 flags=()
 if [ "$chosen" = recipes ]; then flags=(--expose-gc); fi

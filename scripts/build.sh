@@ -3,5 +3,9 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 node scripts/prune-dist.mjs
-npx --no-install tsc -b
+force=$(node scripts/moved-sources.mjs)
+status=0
+npx --no-install tsc -b ${force:+"$force"} || status=$?
+node scripts/moved-sources.mjs --built
+[ "$status" -eq 0 ] || exit "$status"
 node scripts/build-page.mjs

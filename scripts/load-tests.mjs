@@ -5,6 +5,7 @@
  * suites, because a test would trigger the files' `beforeEach` and `afterEach` hooks.
  */
 
+import process from 'node:process';
 import { describe } from 'node:test';
 
 export const FIRST_MARK = 'the files are loaded';
@@ -16,6 +17,8 @@ async function importAll(urls) {
 }
 
 export function load(urls) {
+  // Stack traces then name the sources. Whole suites do without, because loading takes longer.
+  if (process.env.ZABRA_SOURCE_MAPS === '1') process.setSourceMapsEnabled(true);
   // Started outside the mark, so that the files' tests do not become its children.
   const loaded = importAll(urls);
   describe(FIRST_MARK, () => loaded);

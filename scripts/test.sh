@@ -10,7 +10,7 @@ if [ $# -gt 0 ]; then
     printf 'Cannot run tests: the build failed\n0 passed, 1 failed\n'
     exit 1
   fi
-  exec node scripts/run-tests.mjs "$@"
+  ZABRA_SOURCE_MAPS=1 exec node scripts/run-tests.mjs "$@"
 fi
 # These suites download nothing, and with extra CAs every Node process starts more slowly.
 unset NODE_EXTRA_CA_CERTS

@@ -11,6 +11,7 @@ import { after, before, describe, it } from 'node:test';
 import { connect } from '@zabra/client';
 import { ackEpoch, converse, followerInfo, initOf, refusedBytes } from './bad-peer.ts';
 import { PATIENT, TestEnsemble } from './ensemble.ts';
+import { askWord } from './four-letter-word.ts';
 import { foreignData, lineOf, withImpostor } from './impostor.ts';
 import { portOf } from './quorum-security.test-kit.ts';
 import type { ServerProcess } from './server-process.ts';
@@ -81,16 +82,14 @@ before(async () => {
     kinds,
     tickTimeMs: TICK_TIME_MS,
     syncLimit: SYNC_LIMIT,
-    extra: PATIENT,
+    extra: [...PATIENT, '4lw.commands.whitelist=*,rqld'],
   });
   await ensemble.start();
-  if ((await ensemble.leader()) !== server(LEADER)) {
-    const leader = await ensemble.leader();
-    await leader.end('SIGTERM');
-    await waitFor('another leader', 30_000, async () => (await server(LEADER).mode()) === 'leader');
-    leader.start();
-    await leader.waitUntilServing();
-  }
+  await waitFor('the expected leader', 30_000, async () => {
+    if ((await ensemble.leader()) === server(LEADER)) return true;
+    await askWord(server(LEADER).clientPort, 'rqld');
+    return false;
+  });
 });
 after(async () => await ensemble.end(failed));
 

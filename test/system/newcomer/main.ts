@@ -6,7 +6,7 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, rmSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ManualPage } from '../manual/manual-page.ts';
@@ -44,7 +44,9 @@ if (steps.includes('change')) {
   const narrowest = commands.findLast((line) => line.startsWith('npm test -- ')) ?? '';
   await tester.run(narrowest);
   const source = join(tester.checkout, 'packages/server/src/tree/data-tree.ts');
+  // An older modification time, as after `mv`, must not hide the change.
   appendFileSync(source, "throw new Error('broken on purpose');\n");
+  utimesSync(source, 1e9, 1e9);
   const broken = tester.start(`{ ${narrowest}\n} 2>&1 | grep -m 1 -o 'Error: broken on purpose'`);
   assert.equal(await broken.ended, 0, 'the tests ran stale code');
   assert.equal(await tester.start(`{ ${narrowest}\n} >/dev/null 2>&1`).ended, 1);

@@ -19,7 +19,7 @@ export type HealthSource = Pick<Peer, 'status' | 'metrics'>;
 /** The only `zabra_` metric of a server that is not in `METRICS`, and so not in `mntr`. */
 export const BUDGET_METRIC = {
   name: 'zabra_memory_budget_bytes',
-  help: 'Memory budget set by -Xmx or zabra.memory, in bytes; 0 if neither is set',
+  help: 'Memory budget in bytes, from zabra.memory or -Xmx (which zkServer.sh sets); else 0',
 } as const;
 
 export class MetricsText {

@@ -32,6 +32,7 @@ import type { LearnerHandler } from './learner-handler.ts';
 
 const MATCHED = 2;
 
+/** The member whose tree is wrong, or `open` while that is not known. */
 type Verdict = 'follower' | 'leader' | 'open';
 
 interface DisputesOwner {
