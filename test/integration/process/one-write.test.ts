@@ -130,7 +130,9 @@ function stopsOf(entries: readonly Entry[], idle: readonly Entry[]): Entry[] {
 it('one write passes through the files in the order shown in ARCHITECTURE.md', async () => {
   const recorder = new URL('./stop-recorder.js', import.meta.url).href;
   const environment: Record<string, string> = { NODE_OPTIONS: `--import=${recorder}` };
-  const options = { kinds: ['zabra', 'zabra', 'zabra'], extra: PATIENT, environment } as const;
+  // The document shows the default, also when the other tests run with I/O threads.
+  const extra = [...PATIENT, 'zabra.ioThreads=0'];
+  const options = { kinds: ['zabra', 'zabra', 'zabra'], extra, environment } as const;
   const ensemble = await TestEnsemble.create(options);
   const record = join(ensemble.directory, 'stops');
   for (const server of ensemble.servers) server.environment['ZABRA_STOPS'] = record;

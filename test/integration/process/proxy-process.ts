@@ -1,6 +1,8 @@
 /** ProxyProcess: runs `zabra proxy` as a child process, on ports that the system chooses. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { programIn } from './releases.ts';
 import { ROOT, type ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
@@ -58,6 +60,13 @@ export class ProxyProcess implements AsyncDisposable {
     const text = await (await fetch(`http://127.0.0.1:${this.healthPort}/metrics`)).text();
     const rows = text.matchAll(new RegExp(`^zabra_proxy_${name}(?:\\{.*\\})? (.+)$`, 'gm'));
     return [...rows].map(([, value]) => Number(value));
+  }
+
+  async isRefusing(): Promise<boolean> {
+    const socket = connect(this.port, '127.0.0.1');
+    const error = await once(socket, 'connect').catch((reason: unknown) => reason);
+    socket.destroy();
+    return (error as NodeJS.ErrnoException).code === 'ECONNREFUSED';
   }
 
   signal(signal: NodeJS.Signals): void {

@@ -2,9 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createConnection } from 'node:net';
 import { tmpdir } from 'node:os';
 import { describe, it } from 'node:test';
 import { connect, type ZooKeeperClient } from '@zabra/client';
@@ -45,13 +43,6 @@ async function keepWriting(zk: ZooKeeperClient, path: string): Promise<() => Pro
   };
 }
 
-async function isRefused(address: string): Promise<boolean> {
-  const socket = createConnection(Number(address.split(':')[1]), '127.0.0.1');
-  const error = await once(socket, 'connect').catch((reason: unknown) => reason);
-  socket.destroy();
-  return (error as NodeJS.ErrnoException).code === 'ECONNREFUSED';
-}
-
 describe('zabra proxy', { concurrency: 1 }, () => {
   it('refuses connections while all members are down, and then serves again', async () => {
     await TestEnsemble.run(THREE, async (ensemble) => {
@@ -60,7 +51,7 @@ describe('zabra proxy', { concurrency: 1 }, () => {
       await using zk = await connect(proxy.connectString);
       await zk.create('/mine', 'x', { ephemeral: true });
       await Promise.all(ensemble.servers.map((server) => server.end('SIGKILL')));
-      await waitFor('a refusal', DEADLINE_MS, () => isRefused(proxy.connectString));
+      await waitFor('a refusal', DEADLINE_MS, () => proxy.isRefusing());
       await ensemble.start();
       await waitFor('the session', DEADLINE_MS, async () => {
         return (await zk.exists('/mine').catch(() => null)) !== null;
