@@ -107,7 +107,8 @@ night_causes() {
 }
 
 night_ensembles() {
-  part 'simulated ensembles' env ZABRA_NIGHT=1 "${tests[@]}" packages/server/src/sim
+  part 'simulated ensembles' env ZABRA_NIGHT=1 ZABRA_SEEDS="${seeds:-5000}" \
+    "${tests[@]}" packages/server/src/sim
 }
 
 night_mutations() {

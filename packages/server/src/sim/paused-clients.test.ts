@@ -90,7 +90,7 @@ describe('pipelining clients of the other members lose no request', () => {
 });
 
 it('no guarantee breaks when members crash repeatedly, also during elections', () => {
-  const seeds = process.env['ZABRA_NIGHT'] === '1' ? 5000 : 20;
+  const seeds = Number(process.env['ZABRA_SEEDS'] ?? 20);
   for (let seed = 1; seed <= seeds; seed++) {
     assert.equal(simulate(seed, null, crashingPlan(seed)).failure, null, `seed ${seed}`);
   }
@@ -98,6 +98,10 @@ it('no guarantee breaks when members crash repeatedly, also during elections', (
 
 it("an ensemble recovers when its first client write reached only one member's log", () => {
   assert.equal(simulate(13_877, null, crashingPlan(13_877)).failure, null);
+});
+
+it('a failed multi in the unapplied end of a log does not count as client data', () => {
+  assert.equal(simulate(745, null, crashingPlan(745)).failure, null);
 });
 
 describe('a write in flight', () => {

@@ -6,7 +6,7 @@
  * Invariant: the tree, followed by these proposals, equals the log.
  */
 
-import { OpCode, RingQueue } from '@zabra/protocol';
+import { JuteReader, OpCode, RingQueue, TXN_HEADER_BYTES } from '@zabra/protocol';
 import { txnType } from '../../log/log-entry.ts';
 import { isOfSession } from '../../zab/learner/learner-traffic.ts';
 import type { Proposal } from '../../zab/proposal.ts';
@@ -35,14 +35,11 @@ export class UnappliedTail {
     for (const proposal of proposals) this.#proposals.push(proposal);
   }
 
-  /** The zxid of the oldest client write in the log, or 0. A failed multi counts as one here. */
+  /** The zxid of the oldest client write in the log, or 0. */
   get writtenSince(): number {
     const { writtenSince } = this.#server.state;
     if (writtenSince > 0) return writtenSince;
-    for (const { zxid, buffer, start } of this.#proposals) {
-      const type = txnType(buffer, start);
-      if (type !== OpCode.error && !isOfSession(type)) return zxid;
-    }
+    for (const proposal of this.#proposals) if (changesZnodes(proposal)) return proposal.zxid;
     return 0;
   }
 
@@ -70,4 +67,18 @@ export class UnappliedTail {
   discard(): void {
     this.#proposals.clear();
   }
+}
+
+/** Must agree with the tree: a member that has applied the same log would see another history. */
+function changesZnodes({ buffer, start, end }: Proposal): boolean {
+  const changes = (type: number): boolean =>
+    type !== OpCode.error && type !== OpCode.check && !isOfSession(type);
+  const type = txnType(buffer, start);
+  if (type !== OpCode.multi) return changes(type);
+  const r = new JuteReader(end - start).reset(buffer, start + TXN_HEADER_BYTES, end);
+  for (let count = r.int(); count > 0; count--) {
+    if (changes(r.int())) return true;
+    r.range();
+  }
+  return false;
 }
