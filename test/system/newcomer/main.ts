@@ -42,7 +42,8 @@ await tester.run(
 if (steps.includes('change')) {
   const commands = new ManualPage('CONTRIBUTING.md').block('npm test -- ').split('\n');
   const narrowest = commands.findLast((line) => line.startsWith('npm test -- ')) ?? '';
-  await tester.run(narrowest);
+  // The count of the whole test run must stay the last one in the output.
+  await tester.run(`{ ${narrowest}\n} >/dev/null`);
   const source = join(tester.checkout, 'packages/server/src/tree/data-tree.ts');
   // An older modification time, as after `mv`, must not hide the change.
   appendFileSync(source, "throw new Error('broken on purpose');\n");
