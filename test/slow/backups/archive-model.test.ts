@@ -14,6 +14,9 @@ for (let seed = 1; seed <= SEED_COUNT; seed++) {
     new ArchiveModel(seed).run());
 }
 
+it('a zxid that begins one timeline and lies in another is refused', () =>
+  new ArchiveModel(686).run());
+
 it('the seeds cover every outcome', (context) => {
   context.diagnostic(JSON.stringify(COUNTS));
   for (const [name, count] of Object.entries(COUNTS)) assert.ok(count > 0, name);

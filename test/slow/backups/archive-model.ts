@@ -236,10 +236,16 @@ export class ArchiveModel {
     return stored;
   }
 
-  #checkRefusal({ timeMs, isRecorded }: Point, message: string): void {
+  #checkRefusal({ timeMs, zxid, isRecorded }: Point, message: string): void {
     const { scheduleMs, keep } = this.#policy;
     if ([...this.#damaged].some((file) => message.includes(`"${file}"`))) COUNTS.damaged++;
-    else {
+    else if (message.includes('--timeline')) {
+      // A timeline begins at the zxid that was restored, which the previous one also contains.
+      const holding = readManifest(this.#archive).filter(({ snapshots: [first], lastZxid }) => {
+        return first !== undefined && first.zxid <= zxid && zxid <= lastZxid;
+      });
+      assert.ok(new Set(holding.map(({ timeline }) => timeline)).size > 1, message);
+    } else {
       assert.match(message, /it was not recorded/);
       const isExpired = keep > 0 && timeMs < this.#nowMs() - (keep - 1) * scheduleMs;
       // A range ends early if its last file is destroyed while being written.
