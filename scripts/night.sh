@@ -19,7 +19,7 @@ chaos three and five real servers under faults and disk damage, 20 minutes (peer
 limits servers in control groups of 192 and 512 MiB and on small disks, filled up (peers, root)
 causes each cause of a finding five times in real servers, and ten healthy minutes (root)
 ensembles simulated ensembles with a fault at every point instead of at most eight
-mutations every mutation, including those that few seeds detect
+mutations every mutation, instead of an eighth
 fuzz ten million fuzzed inputs
 recipes 1,000 seeds of the recipes, their contract at every request, a queue of 10,000 items
 newcomer both README commands in fresh clones, as a user without privileges or peers (root)
@@ -112,7 +112,7 @@ night_ensembles() {
 }
 
 night_mutations() {
-  part 'mutations' env ZABRA_NIGHT=1 "${tests[@]}" test/slow/mutations
+  part 'mutations' "${tests[@]}" test/slow/mutations
 }
 
 night_fuzz() {

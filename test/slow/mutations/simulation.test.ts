@@ -1,33 +1,36 @@
 /**
  * Tests the simulation: each mutation in `mutations.test-kit` is applied to a temporary copy of the
- * build, and some seed must detect it. The shipped code is not modified and has no hooks for this.
+ * build, and some seed or scripted test must detect it. The shipped code is not modified and has no
+ * hooks for this.
  */
 
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { MUTATIONS, type Mutation, SEEDS_QUICK } from '#server/sim/mutations.test-kit.js';
+import { type Bug, MUTATIONS, type Mutation } from '#server/sim/mutations.test-kit.js';
 import { PROXY_MUTATIONS } from '#server/sim/proxy/mutations.test-kit.js';
 import { SCARCITY_MUTATIONS } from '#server/sim/scarcity/mutations.test-kit.js';
 import { SICK_MEMBER_MUTATIONS } from '#server/sim/scarcity/sick-member-mutations.test-kit.js';
+import { SCRIPTED_MUTATIONS } from '#server/sim/scripted-mutations.test-kit.js';
 import { TIMING_MUTATIONS } from '#server/sim/timing/mutations.test-kit.js';
 import { oneIn } from '../../integration/process/sampled.ts';
 import { ROOT } from '../../integration/process/server-process.ts';
 
 const DIST = path.join(ROOT, 'packages/server/dist');
 const NODE_MODULES = path.join(ROOT, 'node_modules');
+const SEED_COUNT = 400;
 
-function mutatedText({ file, find, replace }: Mutation): string {
+function mutatedText({ file, find, replace }: Bug): string {
   const parts = fs.readFileSync(path.join(DIST, file), 'utf8').split(find);
   assert.equal(parts.length, 2, `"${find}" stands once in ${file}`);
   return parts.join(replace);
 }
 
-function mutatedCopy(mutation: Mutation): string {
+function mutatedCopy(mutation: Bug): string {
   const root = fs.mkdtempSync(path.join(os.tmpdir(), 'zabra-mutation-'));
   fs.symlinkSync(NODE_MODULES, path.join(root, 'node_modules'));
   fs.writeFileSync(path.join(root, 'package.json'), '{ "type": "module" }');
@@ -52,7 +55,8 @@ function simulationOf(mutation: Mutation): [string, string] {
  * A bug may violate other properties in earlier seeds.
  */
 function hunt(root: string, mutation: Mutation): number | null {
-  const { seeds, firstSeed = 1, plan, property } = mutation;
+  const { firstSeed = 1, plan, episode, property } = mutation;
+  const choice = plan ? `plans.${plan}(seed)` : JSON.stringify(episode && [episode]);
   const plans = pathToFileURL(path.join(root, 'dist/sim/quiet-plan.test-kit.js')).href;
   const [file, name] = simulationOf(mutation);
   const simulation = pathToFileURL(path.join(root, 'dist/sim', file)).href;
@@ -60,8 +64,8 @@ function hunt(root: string, mutation: Mutation): number | null {
     import { ${name} as simulate } from ${JSON.stringify(simulation)};
     import * as plans from ${JSON.stringify(plans)};
     let found = null;
-    for (let seed = ${firstSeed}; seed < ${firstSeed + seeds} && found === null; seed++) {
-      const { failure } = simulate(seed, null${plan ? `, plans.${plan}(seed)` : ''});
+    for (let seed = ${firstSeed}; seed < ${firstSeed + SEED_COUNT} && found === null; seed++) {
+      const { failure } = simulate(seed, null, ${choice});
       if (failure !== null && ${property}.test(failure.property)) found = seed;
     }
     process.stdout.write(JSON.stringify(found));
@@ -72,8 +76,6 @@ function hunt(root: string, mutation: Mutation): number | null {
   return JSON.parse(output) as number | null;
 }
 
-/** `ZABRA_NIGHT=1` also runs the mutations that take long to detect. */
-const isNight = process.env['ZABRA_NIGHT'] === '1';
 const all = [
   ...MUTATIONS,
   ...TIMING_MUTATIONS,
@@ -81,20 +83,36 @@ const all = [
   ...SCARCITY_MUTATIONS,
   ...SICK_MEMBER_MUTATIONS,
 ];
-const wanted = all.filter(({ seeds }) => isNight || seeds <= SEEDS_QUICK);
 
 describe('simulate, with an injected bug', () => {
   it('can apply every mutation, including those outside the sample', () => {
-    for (const mutation of all) mutatedText(mutation);
+    for (const mutation of [...all, ...SCRIPTED_MUTATIONS]) mutatedText(mutation);
   });
 
-  for (const mutation of oneIn(8, wanted)) {
+  for (const mutation of oneIn(8, all)) {
     it(`detects the broken rule: ${mutation.rule}`, (t) => {
       const root = mutatedCopy(mutation);
       try {
         const found = hunt(root, mutation);
-        assert.ok(found !== null, `none of ${mutation.seeds} seeds violates ${mutation.property}`);
+        assert.ok(found !== null, `none of ${SEED_COUNT} seeds violates ${mutation.property}`);
         t.diagnostic(`seed ${found}: ${mutation.rule}`);
+      } finally {
+        fs.rmSync(root, { recursive: true });
+      }
+    });
+  }
+});
+
+describe('a scripted test, with an injected bug', () => {
+  for (const mutation of oneIn(8, SCRIPTED_MUTATIONS)) {
+    it(`detects the broken rule: ${mutation.rule}`, () => {
+      const root = mutatedCopy(mutation);
+      try {
+        const test = path.join(root, 'dist', mutation.test);
+        fs.copyFileSync(path.join(DIST, mutation.test), test);
+        const env = { ...process.env, NODE_TEST_CONTEXT: undefined };
+        const { stdout } = spawnSync(process.execPath, [test], { env, encoding: 'utf8' });
+        assert.match(stdout, /code: 'ERR_ASSERTION'/);
       } finally {
         fs.rmSync(root, { recursive: true });
       }

@@ -5,7 +5,9 @@
  * goes undetected, one of the checkers is ineffective.
  */
 
-export interface Mutation {
+import type { EpisodeName } from './timing/episodes.ts';
+
+export interface Bug {
   /** The rule, as a sentence that the mutation makes false. */
   readonly rule: string;
   /** The path relative to `dist`. */
@@ -13,10 +15,11 @@ export interface Mutation {
   /** The text to replace. It must occur exactly once in the file. */
   readonly find: string;
   readonly replace: string;
+}
+
+export interface Mutation extends Bug {
   /** The property that must be violated. */
   readonly property: RegExp;
-  /** The number of seeds allowed to find the bug. Above `SEEDS_QUICK`, it runs only nightly. */
-  readonly seeds: number;
   /** The first seed to try, 1 by default. A seed known to find the bug saves time. */
   readonly firstSeed?: number;
   /** The seeds start just below the limits of counters and clocks. */
@@ -27,6 +30,8 @@ export interface Mutation {
   readonly plan?: 'crashingPlan' | 'closingPlan' | 'losingPlan';
   /** The seeds are those of the timing simulation. */
   readonly hasTiming?: true;
+  /** The timing simulation plays only this episode, which few of its ordinary runs would reach. */
+  readonly episode?: EpisodeName;
   /** The seeds are those of the proxy simulation. */
   readonly hasProxy?: true;
   /** The seeds are those of the scarcity simulation. */
@@ -34,9 +39,6 @@ export interface Mutation {
   /** The seeds are those of the scarcity simulation's runs with one sick member. */
   readonly hasSickMember?: true;
 }
-
-export const SEEDS_QUICK = 400;
-export const SEEDS_NIGHT = 3000;
 
 const SPEAK = /^No packet is sent before|^An established leader/;
 
@@ -49,7 +51,6 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: `this.#step = 'storing-epoch';
         this.#storeCurrentEpoch();`,
     property: SPEAK,
-    seeds: SEEDS_QUICK,
   },
   {
     rule: 'The answer to a sync waits for the commits that a lagging learner has not been sent',
@@ -57,7 +58,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: "this.state === 'broadcast' && feed.isIdle",
     replace: "this.state === 'broadcast'",
     property: /^A read after a sync/,
-    seeds: SEEDS_QUICK,
     firstSeed: 46,
   },
   {
@@ -68,7 +68,6 @@ export const MUTATIONS: readonly Mutation[] = [
                 this.#token = 0;
                 this.#sendAckNewLeader();`,
     property: SPEAK,
-    seeds: SEEDS_QUICK,
   },
   {
     rule: 'acceptedEpoch is stored before ACKEPOCH',
@@ -77,7 +76,6 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: `this.#host.storage.storeAcceptedEpoch(epoch);
         this.#sendAckEpoch(this.#host.storage.currentEpoch);`,
     property: SPEAK,
-    seeds: SEEDS_QUICK,
   },
   {
     rule: 'A proposal is committed by a quorum',
@@ -85,7 +83,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'if (!hasQuorumOfAll(verifiers, this.#isAcked))',
     replace: 'if (this.#acked.size === 0)',
     property: /quorum/,
-    seeds: SEEDS_QUICK,
   },
   {
     rule: 'A leader counts its own ACK only after it has synced its log',
@@ -94,7 +91,6 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: `this.#proposals.add(proposal);
         this.#proposals.onAck(this.#host.sid, proposal.zxid);`,
     property: /^No packet is sent before|^A committed transaction is on the disks of a quorum/,
-    seeds: SEEDS_QUICK,
   },
   {
     rule: 'A follower commits early only what the leader has synced',
@@ -102,7 +98,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'Math.min(this.#proposals.ackedBy(this.#host.sid), ',
     replace: 'Math.min(this.#proposals.lastProposed, ',
     property: /^No packet is sent before|^A committed transaction is on the disks of a quorum/,
-    seeds: SEEDS_QUICK,
   },
   {
     rule: 'A follower commits early only if it forms a quorum with the leader',
@@ -110,7 +105,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'if (!hasQuorumOfAll(this.#host.verifiers, isEither))',
     replace: 'if (false)',
     property: /^A committed transaction is on the disks of a quorum/,
-    seeds: SEEDS_QUICK,
   },
   {
     rule: 'An early commit never overtakes the answer to a sync',
@@ -118,7 +112,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: '(this.#owed.get(sid) ?? 0) > 0',
     replace: 'false',
     property: /^A read does not see a later write/,
-    seeds: SEEDS_QUICK,
     firstSeed: 5,
   },
   {
@@ -127,7 +120,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'of this.#proposals.outstanding()) {',
     replace: 'of []) {',
     property: /./,
-    seeds: SEEDS_QUICK,
   },
   {
     rule: 'The leader sends no proposal between NEWLEADER and UPTODATE',
@@ -136,7 +128,6 @@ export const MUTATIONS: readonly Mutation[] = [
         if (this.state !== 'broadcast')`,
     replace: 'feed(nowMs) { if (false)',
     property: /^Packets of one connection are in order/,
-    seeds: SEEDS_QUICK,
   },
   {
     rule: 'A learner receives only the protocol extensions that it supports',
@@ -144,7 +135,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'return this.zabraVersion >= since;',
     replace: 'return true;',
     property: /^Members that appear to be Apache servers/,
-    seeds: SEEDS_QUICK,
     firstSeed: 5,
   },
   {
@@ -154,7 +144,6 @@ export const MUTATIONS: readonly Mutation[] = [
             return true;`,
     replace: 'if (before <= after) return true;',
     property: /^Each server computes the same digests|^Logs agree within an epoch/,
-    seeds: SEEDS_QUICK,
     firstSeed: 105,
   },
   {
@@ -163,7 +152,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'else if (connection.queue.length > 0)',
     replace: 'else if (connection.queue.length < 0)',
     property: /^Replies are well-formed/,
-    seeds: SEEDS_QUICK,
   },
   {
     rule: 'A change of data fires its watches',
@@ -171,7 +159,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'this.#trigger(EventType.NODE_DATA_CHANGED, path, zxid, null, path);',
     replace: ';',
     property: /^A watch fires before/,
-    seeds: SEEDS_QUICK,
   },
   {
     rule: 'Sequence numbers count all children ever created, including deleted ones',
@@ -179,7 +166,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'sequentialName(path, parent.cversion)',
     replace: 'sequentialName(path, parent.childCount)',
     property: /^Writes are linearizable/,
-    seeds: SEEDS_QUICK,
   },
   {
     rule: 'A local session of a learner owns no ephemeral',
@@ -189,7 +175,6 @@ export const MUTATIONS: readonly Mutation[] = [
       'ErrorCode.EPHEMERALONLOCALSESSION : code || refusal;',
     replace: 'const ephemeralError = isLocal ? ErrorCode.OK : code;',
     property: /^A local session owns no ephemeral|^Write results match the log/,
-    seeds: SEEDS_QUICK,
     firstSeed: 7,
   },
   {
@@ -198,7 +183,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: '!this.#server.state.wantsEphemeral(request)',
     replace: 'false',
     property: /^A local session becomes global|^Write results match the log/,
-    seeds: SEEDS_QUICK,
   },
   {
     rule: 'Read-only mode ends when a leader is elected',
@@ -207,7 +191,6 @@ export const MUTATIONS: readonly Mutation[] = [
         this.#readOnly.end();`,
     replace: 'this.#decided = null;',
     property: /^A server in read-only mode takes no writes/,
-    seeds: SEEDS_QUICK,
   },
   {
     rule: 'A write that the new leader already has is not submitted again',
@@ -215,7 +198,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'epochOf(proposal.zxid) !== this.#epoch',
     replace: 'true',
     property: /^A request takes effect at most once|^Write results match the log/,
-    seeds: SEEDS_QUICK,
     plan: 'crashingPlan',
   },
   {
@@ -224,7 +206,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'paused.isRejoining(this.upstream)',
     replace: 'false',
     property: /^A request takes effect at most once/,
-    seeds: SEEDS_QUICK,
   },
   {
     rule: 'A member does not answer client pings during an election',
@@ -236,7 +217,6 @@ export const MUTATIONS: readonly Mutation[] = [
       return connection.reply(-2, 0, 0);
     }`,
     property: /^A server without a leader answers no pings/,
-    seeds: SEEDS_QUICK,
     plan: 'crashingPlan',
   },
   {
@@ -245,7 +225,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'hasClient && !connection.closeAfterFlush',
     replace: 'false',
     property: /./,
-    seeds: SEEDS_QUICK,
     plan: 'crashingPlan',
   },
   {
@@ -255,7 +234,6 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'const isLinked = true ||',
     property:
       /^Each server computes the same digests|^Logs agree within an epoch|^Servers at the same/,
-    seeds: SEEDS_QUICK,
     firstSeed: 191,
     hasDamage: true,
   },
@@ -265,7 +243,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'const zxidMax = this.#isEndKnown ? zxidMin :',
     replace: 'const zxidMax = true ? 0 :',
     property: /^A damaged member never claims less/,
-    seeds: SEEDS_QUICK,
     hasDamage: true,
   },
   {
@@ -274,18 +251,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'claim === null ? null : this.#evaluate(claim);',
     replace: "claim === null ? null : 'follower';",
     property: /^An intact member never reports damage|^Servers at the same zxid/,
-    seeds: SEEDS_QUICK,
     firstSeed: 11,
-    hasDamage: true,
-  },
-  {
-    rule: 'A member with a digest mismatch serves only after it has been compared',
-    file: 'peer/learner/state-check.js',
-    find: 'return agreement.isMismatching && lastProcessedZxid > theirs.zxid;',
-    replace: 'return false;',
-    property: /^A healed ensemble converges/,
-    seeds: SEEDS_NIGHT,
-    firstSeed: 1_017_199_698_333,
     hasDamage: true,
   },
   {
@@ -294,7 +260,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'this.#whenSynced(() => this.#whenEpochsStored(next))',
     replace: 'this.#whenSynced(next)',
     property: /^A member votes for itself|^No packet is sent before the state/,
-    seeds: SEEDS_NIGHT,
+    firstSeed: 43,
   },
   {
     rule: 'A role change also ends client connections that are in the "closing" state',
@@ -306,7 +272,6 @@ export const MUTATIONS: readonly Mutation[] = [
                 continue;
             if (isGraceful)`,
     property: /^A member that keeps no clients/,
-    seeds: SEEDS_QUICK,
     plan: 'closingPlan',
   },
   {
@@ -315,7 +280,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'if (!this.#mustHearAllVoters || ',
     replace: 'if (true || ',
     property: /^A member that lost its volume votes only/,
-    seeds: SEEDS_QUICK,
     firstSeed: 10,
     plan: 'losingPlan',
   },
@@ -325,7 +289,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'isNewer(other.vote, one.vote)',
     replace: 'false',
     property: /^A member that lost its volume votes only/,
-    seeds: SEEDS_QUICK,
     firstSeed: 10,
     plan: 'losingPlan',
   },
@@ -335,7 +298,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'peer.withdraw();',
     replace: ';',
     property: /^A member votes for itself/,
-    seeds: SEEDS_QUICK,
   },
   {
     rule: 'The zxid counter of a standalone server carries into the epoch',
@@ -343,7 +305,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'if (next === last + 1)',
     replace: 'if (next === last + 1 && epochOf(next) === epochOf(last))',
     property: /^No server throws/,
-    seeds: SEEDS_QUICK,
     firstSeed: 29,
     isAged: true,
   },
@@ -353,7 +314,6 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'version === -2 ? 0 : (version + 1) | 0',
     replace: '(version + 1) | 0',
     property: /^Writes are linearizable/,
-    seeds: SEEDS_QUICK,
     isAged: true,
   },
   {
@@ -363,6 +323,6 @@ export const MUTATIONS: readonly Mutation[] = [
         return epoch > thanEpoch;`,
     replace: '',
     property: /./,
-    seeds: SEEDS_NIGHT,
+    firstSeed: 9,
   },
 ];

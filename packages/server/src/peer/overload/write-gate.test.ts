@@ -39,3 +39,15 @@ for (const mode of ['PERSISTENT', 'CONTAINER'] as const) {
     assert.equal(fixture.ask(create('/lock', 0, CreateMode.EPHEMERAL)), 'OK');
   });
 }
+
+it('refuses containers, but not locks, if writes in flight may take half of the reserve', () => {
+  const fixture = new OverloadFixture();
+  const { ledger, writes } = fixture.server.overload;
+  fixture.setLimit(12 * MIB);
+  fixture.setLimit(12 * MIB, ledger.storedBytes + 200_000);
+  assert.equal(fixture.ask(create('/fits', 0, CreateMode.CONTAINER)), 'OK');
+  const buffer = new Uint8Array(200_000 + Math.ceil(ledger.caps.reserveBytes / 2));
+  writes.onOrdered({ zxid: 0, buffer, start: 0, end: buffer.length });
+  assert.equal(fixture.ask(create('/container', 0, CreateMode.CONTAINER)), REFUSED);
+  assert.equal(fixture.ask(create('/lock', 0, CreateMode.EPHEMERAL)), 'OK');
+});

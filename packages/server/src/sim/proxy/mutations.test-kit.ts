@@ -3,9 +3,9 @@
  * The proxy simulation must detect them; see `../mutations.test-kit.ts`.
  */
 
-import { type Mutation, SEEDS_QUICK } from '../mutations.test-kit.ts';
+import type { Mutation } from '../mutations.test-kit.ts';
 
-const EDITS: readonly Omit<Mutation, 'seeds' | 'hasProxy'>[] = [
+const EDITS: readonly Omit<Mutation, 'hasProxy'>[] = [
   {
     rule: 'A stopping member waits for its connections to move',
     file: 'peer/graceful-shutdown.js',
@@ -87,6 +87,5 @@ const EDITS: readonly Omit<Mutation, 'seeds' | 'hasProxy'>[] = [
 
 export const PROXY_MUTATIONS: readonly Mutation[] = EDITS.map((edit) => ({
   ...edit,
-  seeds: SEEDS_QUICK,
   hasProxy: true,
 }));

@@ -1,8 +1,8 @@
 /** Deliberate bugs that the scarcity simulation must detect, at least one for each guarantee. */
 
-import { type Mutation, SEEDS_NIGHT } from '../mutations.test-kit.ts';
+import type { Mutation } from '../mutations.test-kit.ts';
 
-const SEEDS = { seeds: 400, hasScarcity: true } as const;
+const SEEDS = { hasScarcity: true } as const;
 const MEMORY = /^A process stays within its memory limit/;
 const PAYS = /^A light client keeps its connection/;
 const NEEDLESS = /^Nothing is refused without a shortage/;
@@ -17,15 +17,6 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     property: /^A process stays within|^A server never runs out of disk/,
     firstSeed: 15,
     ...SEEDS,
-  },
-  {
-    rule: 'Clients that do not read their replies are evicted',
-    file: 'peer/overload/evictor.js',
-    find: 'if (ledger.outputBytes > caps.bufferBytes) {',
-    replace: 'if (false) {',
-    property: MEMORY,
-    ...SEEDS,
-    seeds: SEEDS_NIGHT,
   },
   {
     rule: 'Connections are refused when their account is full',
@@ -63,24 +54,6 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     ...SEEDS,
   },
   {
-    rule: "Containers in flight count against their half of the memory's reserve",
-    file: 'peer/overload/write-gate.js',
-    find: 'refusalsAt({ memory }) | ofDisk',
-    replace: 'ofDisk',
-    property: RECOVERS,
-    ...SEEDS,
-    seeds: SEEDS_NIGHT,
-  },
-  {
-    rule: 'Znodes in flight count as possible parents of ephemerals',
-    file: 'peer/overload/write-gate.js',
-    find: 'this.#ledger.operationGrowthWith(znodeCount)',
-    replace: '0',
-    property: RECOVERS,
-    ...SEEDS,
-    seeds: SEEDS_NIGHT,
-  },
-  {
     rule: "Containers leave a part of the disk's reserve to locks",
     file: 'peer/overload/write-gate.js',
     find: 'this.#allowance.isSpent ? Demand.LASTING : 0',
@@ -113,15 +86,6 @@ export const SCARCITY_MUTATIONS: readonly Mutation[] = [
     property: /^A server never runs out of disk/,
     firstSeed: 9,
     ...SEEDS,
-  },
-  {
-    rule: 'A leader whose followers have given up returns to the election',
-    file: 'peer/leader/departed-voters.js',
-    find: 'this.#looking.add(sid)',
-    replace: 'void 0',
-    property: /^A healthy quorum is enough/,
-    ...SEEDS,
-    seeds: SEEDS_NIGHT,
   },
   {
     rule: 'A leader whose disk falls behind a burst keeps leading',

@@ -2,7 +2,7 @@
 
 import type { Mutation } from '../mutations.test-kit.ts';
 
-const SEEDS = { seeds: 400, hasSickMember: true } as const;
+const SEEDS = { hasSickMember: true } as const;
 const ENOUGH = /^A healthy quorum is enough/;
 
 export const SICK_MEMBER_MUTATIONS: readonly Mutation[] = [

@@ -136,6 +136,10 @@ function stalledThread(fixture: TimingEnsemble): void {
   fixture.note(`the I/O thread of server ${sid} stalls for ${ms} ms`);
   const before = new Baseline(fixture);
   fixture.server(sid).stallIoThread(ms * 1000);
+  // If the member saw its clients give up, a late reply would find no open socket.
+  for (const one of fixture.pinnedClients) {
+    if (one.sid === sid && one.timeoutMs < ms) fixture.net.block(one.host, hostOf(sid));
+  }
   fixture.run(ms);
   const { stallMs } = before;
   fixture.recover();
@@ -254,7 +258,7 @@ function freezeLate(fixture: TimingEnsemble, sid: number): void {
   const { timeoutMs } = fixture.prng.pick(fixture.pinnedClients.filter((one) => one.sid === sid));
   fixture.note(`server ${sid} is cut off, and freezes late for a timeout of ${timeoutMs} ms`);
   fixture.separate([sid], fixture.sids);
-  fixture.run(timeoutMs / 2);
+  fixture.run(timeoutMs * 0.6);
   fixture.server(sid).pause(timeoutMs * 1000);
   fixture.run(timeoutMs);
 }

@@ -3,16 +3,17 @@
  * at least one for each. The timing simulation must detect them; see `../mutations.test-kit.ts`.
  */
 
-import { type Mutation, SEEDS_NIGHT, SEEDS_QUICK } from '../mutations.test-kit.ts';
+import type { Mutation } from '../mutations.test-kit.ts';
 
-const EDITS: readonly (Omit<Mutation, 'seeds' | 'hasTiming'> & { seeds?: number })[] = [
+const EDITS: readonly Omit<Mutation, 'hasTiming'>[] = [
   {
     rule: 'A member answers a client only while its lease is fresh',
     file: 'peer/clients/session-leases.js',
     find: 'const ANSWER_PART = 1 / 4;',
     replace: 'const ANSWER_PART = 100;',
     property: /is disconnected before its session expires|confirms an expired session/,
-    seeds: SEEDS_NIGHT,
+    episode: 'lostLearner',
+    firstSeed: 12,
   },
   {
     rule: 'A member closes its connections when its lease runs out',
@@ -35,7 +36,8 @@ const EDITS: readonly (Omit<Mutation, 'seeds' | 'hasTiming'> & { seeds?: number 
     find: 'const SILENT_PINGS = 3;',
     replace: 'const SILENT_PINGS = 1000;',
     property: /dead client expires/,
-    seeds: SEEDS_NIGHT,
+    episode: 'lostLearner',
+    firstSeed: 7,
   },
   {
     rule: 'Silence from everybody extends the wait for the leader',
@@ -58,14 +60,6 @@ const EDITS: readonly (Omit<Mutation, 'seeds' | 'hasTiming'> & { seeds?: number 
     replace: 'true);',
     property: /replaces a lost leader/,
     firstSeed: 44,
-  },
-  {
-    rule: 'A voter that voted for somebody else is told the result',
-    file: 'zab/election/fast-leader-election.js',
-    find: 'this.#notifyDissenters(leader);',
-    replace: '',
-    property: /replaces a lost leader/,
-    seeds: SEEDS_NIGHT,
   },
   {
     rule: 'A leader answers a sync only after a quorum has confirmed it',
@@ -97,7 +91,8 @@ const EDITS: readonly (Omit<Mutation, 'seeds' | 'hasTiming'> & { seeds?: number 
     find: 'held.length > 0 && hasLapsed',
     replace: 'false',
     property: /confirms an expired session/,
-    seeds: SEEDS_NIGHT,
+    episode: 'stalledThread',
+    firstSeed: 12,
   },
   {
     rule: 'A learner wakes when its leader is silent or its lease is old',
@@ -117,7 +112,6 @@ const EDITS: readonly (Omit<Mutation, 'seeds' | 'hasTiming'> & { seeds?: number 
 ];
 
 export const TIMING_MUTATIONS: readonly Mutation[] = EDITS.map((edit) => ({
-  seeds: SEEDS_QUICK,
   ...edit,
   hasTiming: true,
 }));

@@ -44,7 +44,11 @@ export interface TimingResult {
   readonly counts: Readonly<Record<EpisodeName | 'simulatedMs', number>>;
 }
 
-export function simulateTiming(seed: number, listener: TraceListener | null): TimingResult {
+export function simulateTiming(
+  seed: number,
+  listener: TraceListener | null,
+  episodes: readonly EpisodeName[] = DRAWN,
+): TimingResult {
   const prng = new Prng(seed);
   const plan = drawTimingPlan(prng.fork());
   const clock = new SimClock();
@@ -55,7 +59,7 @@ export function simulateTiming(seed: number, listener: TraceListener | null): Ti
   const failure = failureOf(() => {
     fixture.open(seed % IDLE_ONE_IN === 0);
     for (let count = 0; count < EPISODE_COUNT; count++) {
-      const name = prng.pick(DRAWN);
+      const name = prng.pick(episodes);
       counts[name]++;
       fixture.play(EPISODES[name]);
     }

@@ -1,0 +1,56 @@
+/**
+ * Deliberate bugs that need a rare coincidence. Any change of the code moves the few seeds that
+ * detect them, so a scripted test must detect each instead.
+ */
+
+import type { Bug } from './mutations.test-kit.ts';
+
+export interface ScriptedMutation extends Bug {
+  /** The test file that must fail, relative to `dist`. */
+  readonly test: string;
+}
+
+export const SCRIPTED_MUTATIONS: readonly ScriptedMutation[] = [
+  {
+    rule: 'A member with a digest mismatch serves only after it has been compared',
+    file: 'peer/learner/state-check.js',
+    find: 'return agreement.isMismatching && lastProcessedZxid > theirs.zxid;',
+    replace: 'return false;',
+    test: 'sim/divergence.test.js',
+  },
+  {
+    rule: 'Clients that do not read their replies are evicted',
+    file: 'peer/overload/evictor.js',
+    find: 'if (ledger.outputBytes > caps.bufferBytes) {',
+    replace: 'if (false) {',
+    test: 'peer/overload/evictor.test.js',
+  },
+  {
+    rule: "Containers in flight count against their half of the memory's reserve",
+    file: 'peer/overload/write-gate.js',
+    find: 'refusalsAt({ memory }) | ofDisk',
+    replace: 'ofDisk',
+    test: 'peer/overload/write-gate.test.js',
+  },
+  {
+    rule: 'Znodes in flight count as possible parents of ephemerals',
+    file: 'peer/overload/write-gate.js',
+    find: 'this.#ledger.operationGrowthWith(znodeCount)',
+    replace: '0',
+    test: 'peer/overload/write-gate.test.js',
+  },
+  {
+    rule: 'A leader whose followers have given up returns to the election',
+    file: 'peer/leader/departed-voters.js',
+    find: 'this.#looking.add(sid)',
+    replace: 'void 0',
+    test: 'sim/departed-voters.test.js',
+  },
+  {
+    rule: 'A voter that voted for somebody else is told the result',
+    file: 'zab/election/fast-leader-election.js',
+    find: 'this.#notifyDissenters(leader);',
+    replace: '',
+    test: 'zab/election/fast-leader-election.test.js',
+  },
+];
