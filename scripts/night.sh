@@ -282,7 +282,7 @@ run_program() {
 }
 
 case "${1:-} ${2:-}" in
-  '--list '* | '--help '*) list && exit ;;
+  '--list '* | '--help '* | *' --help') list && exit ;;
   *' --seeds') ;;
   'gray --'* | 'fuzz --'* | 'bytes '*) run_program "$@" ;;
 esac

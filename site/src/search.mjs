@@ -37,10 +37,12 @@ export const search = {
         // Long sections are mostly reference tables, so length counts less than by default.
         bm25: { k: 1.2, b: 0.3, d: 0.5 },
         // Pages for users come first. The specification alone is a third of the text.
-        boostDocument: (id) => {
+        boostDocument: (id, _term, { titles }) => {
           if (/\/docs\/internals\/(?:spec|adr)\//.test(id)) return 0.1;
           // The translation and the reference of the Node client concern only some users.
           if (/\.ja\.html|\/reference\/(?:client|other-clients)\b/.test(id)) return 0.5;
+          // A subject should lead to the beginning of its guide.
+          if (id.includes('/guides/') && titles.length === 0) return 1.6;
           // The name of a key should lead to its definition.
           if (id.includes('/reference/configuration.html')) return 1.6;
           return /\/docs\/(?:guides|reference)\/|\/README\.html/.test(id) ? 1 : 0.3;

@@ -43,6 +43,8 @@ const SEARCHES = {
   restore: ['guides/backups'],
   'session timeout': ['reference/guarantees', 'reference/configuration'],
   'zabra.ioThreads': ['reference/server', 'reference/configuration'],
+  proxy: ['guides/proxy'],
+  whitelist: ['reference/server'],
   zabra_disk_free_bytes: ['reference/metrics'],
 };
 
