@@ -1,7 +1,7 @@
 /**
  * Prints `--force` if a source has changed since the last build began, but is not newer than its
  * output: after `mv` or `cp -p`, or when it was saved during that build. The compiler compares only
- * modification times, and would keep stale code. With `--built`, records the end of a build instead.
+ * modification times, and would keep stale code. With `--built`, records the end of a build.
  */
 
 import { existsSync, mkdirSync, readdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
