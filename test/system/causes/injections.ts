@@ -110,15 +110,17 @@ export const INJECTIONS: readonly Injection[] = [
     },
   },
   {
-    name: 'a disk that shrinks to 200 MiB',
+    name: 'a disk that has an eighth of its space left',
     cause: 'low-disk',
     prepare: (server) => {
       mkdirSync(dataOf(server));
       server.launcher = ['unshare', '--mount', 'sh', '-c', MOUNT, dataOf(server)];
     },
     inject: ({ victim }) => {
-      const remount = ['mount', '-o', 'remount,size=200m', dataOf(victim)];
-      execFileSync('nsenter', ['--mount', `--target=${victim.pid}`, ...remount]);
+      const run = (...words: string[]) =>
+        execFileSync('nsenter', ['--mount', `--target=${victim.pid}`, ...words]);
+      run('mount', '-o', 'remount,size=200m', dataOf(victim));
+      run('fallocate', '--length', '175MiB', join(dataOf(victim), 'filler'));
     },
   },
 ];
