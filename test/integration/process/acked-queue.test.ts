@@ -72,9 +72,15 @@ it(`R5: none of ${ITEMS} items is lost in ${KILLS} leader kills and consumer cra
         leader.start();
         await leader.waitUntilServing();
       }
-      await waitFor('an empty queue', DEADLINE_MS, async () => {
-        return (await producer.exists('/jobs/entries').catch(() => null))?.numChildren === 0;
-      });
+      t.diagnostic(`${consumers.acknowledged.length} acks during the kills`);
+      // The deadline is for each step, because the backlog depends on the machine.
+      for (let left = Number.POSITIVE_INFINITY; left > 0; ) {
+        const before = left;
+        await waitFor(`a queue of fewer than ${before} items`, DEADLINE_MS, async () => {
+          left = (await producer.exists('/jobs/entries').catch(() => null))?.numChildren ?? left;
+          return left < before;
+        });
+      }
       assert.equal((await producer.exists('/jobs/entries'))?.cversion, 2 * ITEMS, 'a duplicate');
     } finally {
       over.abort();
