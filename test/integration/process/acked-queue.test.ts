@@ -76,9 +76,9 @@ it(`R5: none of ${ITEMS} items is lost in ${KILLS} leader kills and consumer cra
       // The deadline is for each step, because the backlog depends on the machine.
       for (let left = Number.POSITIVE_INFINITY; left > 0; ) {
         const before = left;
-        await waitFor(`a queue of fewer than ${before} items`, DEADLINE_MS, async () => {
-          left = (await producer.exists('/jobs/entries').catch(() => null))?.numChildren ?? left;
-          return left < before;
+        left = await waitFor(`a queue of fewer than ${before} items`, DEADLINE_MS, async () => {
+          const count = (await producer.exists('/jobs/entries'))?.numChildren ?? before;
+          return count < before ? count : null;
         });
       }
       assert.equal((await producer.exists('/jobs/entries'))?.cversion, 2 * ITEMS, 'a duplicate');
