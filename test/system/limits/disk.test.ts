@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { it } from 'node:test';
 import { promisify } from 'node:util';
@@ -88,6 +89,45 @@ it('a leader whose disk is filled by another program refuses nothing', () =>
       client.abandon();
     }
   }));
+
+it('a follower whose whole disk another program takes keeps its clients, and catches up', () => {
+  const plan = { kinds: ['zabra', 'zabra', 'zabra'], extra: [...PATIENT, PURGE] } as const;
+  return TestEnsemble.run(plan, async (ensemble) => {
+    for (const server of ensemble.servers) onSmallDisk(server);
+    await ensemble.start();
+    const leader = await ensemble.leader();
+    const follower = ensemble.servers.find((server) => server !== leader) as ServerProcess;
+    const [writer, reader] = [await connectTo(leader), await connectTo(follower)];
+    const states: string[] = [];
+    reader.onState((state) => states.push(state));
+    try {
+      await writer.create('/data', '');
+      const file = `/proc/${follower.pid}/root${dirname(follower.configFile)}/data/version-2/other`;
+      let data = Buffer.alloc(0);
+      // The follower may notice the full disk before it writes. It must keep its clients then too.
+      await waitFor('a write that finds the disk full', 60_000, async () => {
+        assert.throws(() => writeFileSync(file, new Uint8Array(64 << 20)), { code: 'ENOSPC' });
+        data = randomBytes(100_000);
+        await writer.setData('/data', data);
+        await follower.waitForLog(/This member falls behind/);
+        rmSync(file);
+        await reader.sync('/data');
+        return /ENOSPC/.test(follower.log());
+      });
+      assert.deepEqual(Buffer.from((await reader.getData('/data')).data ?? []), data);
+      assert.deepEqual(states, []);
+      const logFile = await waitFor('the write in the log', 10_000, () =>
+        readdirSync(dirname(file))
+          .map((name) => join(dirname(file), name))
+          .find((one) => /\/log\.\w+$/.test(one) && readFileSync(one).includes(data)),
+      );
+      await run(ZABRA, ['tool', 'txn-log', logFile], { maxBuffer: 1 << 28 });
+    } finally {
+      writer.abandon();
+      reader.abandon();
+    }
+  });
+});
 
 function alone(name: string, extra: string[], use: (client: ZooKeeperClient) => Promise<void>) {
   it(name, () =>

@@ -42,6 +42,7 @@ import { openFileMax, watchOpenFiles } from '../io/open-files.ts';
 import { PageReserve } from '../io/page-reserve.ts';
 import { IoThreads } from '../io/threads/io-threads.ts';
 import { serverPrefaces } from '../io/tls/quorum-tls.ts';
+import { STALL_WARNING_MS } from '../ops/base/tuning.ts';
 import type { PeerStatus } from '../peer/api/peer-status.ts';
 import { type LogLevel, TURN_INTERVAL_MS } from '../peer/api/ready.ts';
 import { AUDIT_SOURCE, auditServer } from '../peer/clients/audit-log.ts';
@@ -76,6 +77,7 @@ export class ServerProcess {
   readonly #extras: readonly Extra[];
   #memory: MemoryWatch | null = null;
   #space: SpaceWatch | null = null;
+  #fullWarningAtMs = 0;
   /** Set when the process is asked to stop, which can be long before `stop`. */
   isStopping = false;
 
@@ -90,6 +92,7 @@ export class ServerProcess {
       fences,
       onDone: (token, error) => this.#loop.onDisk(token, error),
       onLogWrite: (elapsedMs, name) => this.#onLogWrite(elapsedMs, name),
+      onLogFull: (failure) => this.#waitsForSpace(failure),
     });
     const onStored = (token: number, error: string | null) =>
       this.#loop.onConfigStored(token, error);
@@ -266,6 +269,18 @@ export class ServerProcess {
 
   #logLine(level: LogLevel, source: string, message: string): void {
     this.#log([{ level, thread: 'main', source, message }]);
+  }
+
+  /** A member waits, because the others go on without it, as they do if its disk is frozen. */
+  #waitsForSpace(failure: string): boolean {
+    const { autoRepair, ensemble } = this.#settings.peer;
+    if (!autoRepair || (ensemble?.members.length ?? 0) < 2 || this.isStopping) return false;
+    const nowMs = systemClock.nowMs();
+    if (nowMs < this.#fullWarningAtMs) return true;
+    this.#fullWarningAtMs = nowMs + STALL_WARNING_MS;
+    const remedy = 'This member falls behind until you free space on that disk';
+    this.#logLine('error', 'FileTxnLog', `${failure}. ${remedy}`);
+    return true;
   }
 
   #onLogWrite(elapsedMs: number, name: string): void {

@@ -9,7 +9,7 @@
  *
  * If a change fails, the process exits instead of retrying (ADR 6). The exception is a request
  * marked `mayFail`, for a file that nothing relies on yet: the caller removes the file and
- * continues.
+ * continues. A full disk may also delay a change instead of failing it (ADR 53).
  *
  * Reads are synchronous during recovery, and asynchronous while the server is serving clients. They
  * bypass the queues, so a slow or failed read does not affect writes.

@@ -168,12 +168,16 @@ export class DirectFile {
           if (error !== null) return reject(error);
           const whole = written - (written % BLOCK_BYTES);
           if (whole > 0) writeFrom(done + whole);
-          else reject(new Error(`ENOSPC: ${written} of ${bytes - done} bytes written`));
+          else reject(noSpace(`${written} of ${bytes - done} bytes written`));
         });
       };
       writeFrom(0);
     });
   }
+}
+
+function noSpace(detail: string): NodeJS.ErrnoException {
+  return Object.assign(new Error(`ENOSPC: ${detail}`), { code: 'ENOSPC' });
 }
 
 function paddedEnd(end: number): number {

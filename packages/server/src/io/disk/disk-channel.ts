@@ -3,6 +3,10 @@
  * failed, all later ones fail with the same error, because none may be skipped and the disk can no
  * longer be trusted. An operation marked `mayFail` can fail without affecting later ones.
  *
+ * If the owner agrees, a write to a full disk is repeated until there is space (ADR 53). The kernel
+ * may have dropped the bytes that it could not write, so that requires an operation that writes all
+ * unsynced bytes of its file again.
+ *
  * Durable writes use O_DSYNC, because a separate fdatasync call could not start until the next
  * iteration of the event loop, which takes milliseconds under load
  * (`docs/internals/benchmarks.md`). Durable writes fall back to fdatasync if the file has earlier
@@ -13,6 +17,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { performance } from 'node:perf_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { unreachable } from '@zabra/protocol';
 import { lacksDirectorySync } from '../../config/make-directory.ts';
@@ -41,6 +46,10 @@ export const CREATING_PREFIX = 'creating.';
 const FILES_OPEN_MAX = 2;
 /** How often a write checks that the name still refers to the open file. */
 const IDENTITY_MS = 1000;
+/** The pause before a write to a full disk is repeated. */
+const FULL_RETRY_MS = 100;
+/** The outcome of such a write. */
+const FULL = Symbol('full');
 
 /** A file that is open for writing. */
 interface OpenFile {
@@ -59,7 +68,11 @@ interface OpenFile {
 
 export type OnRequestDone = (request: DiskChange, error: string | null, elapsedMs: number) => void;
 
+/** Called whenever a write finds the disk full. Returns whether to try it again. */
+export type OnFull = (failure: string) => boolean;
+
 export class DiskChannel {
+  onFull: OnFull | null = null;
   readonly #directoryPath: string;
   readonly #fence: Fence;
   /** Null if direct I/O is not used. */
@@ -99,13 +112,22 @@ export class DiskChannel {
       const request = this.#waiting.shift();
       if (request === undefined) break;
       const startMs = performance.now();
-      const error = await this.#attempt(request);
+      const isRepeatable = this.#isRepeatable(request);
+      let error = await this.#attempt(request, isRepeatable);
+      while (error === FULL) {
+        await sleep(FULL_RETRY_MS);
+        error = await this.#attempt(request, isRepeatable);
+      }
       this.#onDone(request, error, performance.now() - startMs);
     }
     this.#running = null;
   }
 
-  async #attempt(request: DiskChange): Promise<string | null> {
+  #isRepeatable(request: DiskChange): boolean {
+    return request.kind === 'write' ? !this.#dirty.has(request.name) : request.kind === 'create';
+  }
+
+  async #attempt(request: DiskChange, isRepeatable: boolean): Promise<string | null | typeof FULL> {
     if (this.#failure !== null) return this.#failure;
     let isFatal = true;
     try {
@@ -120,6 +142,7 @@ export class DiskChannel {
       return null;
     } catch (error) {
       const failure = describe(request, this.#directoryPath, error);
+      if (isRepeatable && isFull(error) && this.onFull?.(failure) === true) return FULL;
       if (isFatal) this.#failure = failure;
       return failure;
     }
@@ -332,6 +355,11 @@ async function syncUnwritable(file: string): Promise<void> {
 
 function isDenied(error: unknown): boolean {
   return (error as NodeJS.ErrnoException).code === 'EACCES';
+}
+
+function isFull(error: unknown): boolean {
+  const { code } = error as NodeJS.ErrnoException;
+  return code === 'ENOSPC' || code === 'EDQUOT';
 }
 
 async function closeFile({ plainFd, syncFd, direct }: OpenFile): Promise<void> {

@@ -91,6 +91,62 @@ describe('FileDisk, after a failure', () => {
   });
 });
 
+describe('FileDisk, with an owner that waits for space', () => {
+  const bytes = Buffer.from('new');
+  const create = { kind: 'create', directory: 'log', token: 1, name: 'log.1', bytes } as const;
+
+  /** Runs the requests while `file` is full. `onFull` receives the number of its call. */
+  async function whileFull(
+    file: string,
+    requests: DiskRequest[],
+    onFull: (count: number) => boolean,
+  ): Promise<(string | null)[]> {
+    const errors: (string | null)[] = [];
+    let count = 0;
+    const disk = new FileDisk({
+      paths: { log: root, snap: root },
+      writesDirectly: true,
+      onDone: (_, error) => errors.push(error),
+      onLogFull: () => onFull(++count),
+    });
+    fs.symlinkSync('/dev/full', path.join(root, file));
+    for (const request of requests) disk.submit(request);
+    await disk.close();
+    return errors;
+  }
+
+  it('repeats the request, and only then runs the later ones', async () => {
+    const requests = [{ ...create, preallocateBytes: 0 }, write(2, 'log.1', 'f')];
+    const errors = await whileFull('creating.log.1', requests, (count) => {
+      if (count === 3) fs.rmSync(path.join(root, 'creating.log.1'));
+      return true;
+    });
+    assert.deepEqual(errors, [null, null]);
+    assert.equal(fs.readFileSync(path.join(root, 'log.1'), 'utf8'), 'few');
+  });
+
+  it('fails once the owner stops waiting', async () => {
+    const requests = [write(1, 'log.1', 'x'), write(2, 'log.1', 'y')];
+    const calls: number[] = [];
+    const errors = await whileFull('log.1', requests, (count) => calls.push(count) < 2);
+    assert.deepEqual(calls, [1, 2]);
+    assert.match(errors[0] ?? '', /ENOSPC/);
+    assert.equal(errors[1], errors[0]);
+  });
+
+  it('does not repeat a write that follows unsynced bytes, which may be lost', async () => {
+    const requests = [write(1, 'log.1', '', false), write(2, 'log.1', 'x')];
+    const [first, second] = await whileFull('log.1', requests, () => assert.fail('it asked'));
+    assert.equal(first, null);
+    assert.match(second ?? '', /ENOSPC/);
+  });
+
+  it('does not repeat a request that failed for another reason', async () => {
+    const [error] = await whileFull('log.2', [write(1, 'log.1', 'x')], () => assert.fail('asked'));
+    assert.match(error ?? '', /ENOENT/);
+  });
+});
+
 describe('FileDisk, with a fence', () => {
   /** Uses a fence that passes the first `ownCount` checks, and then reports the lock as lost. */
   async function behindFence(ownCount: number): Promise<(string | null)[]> {

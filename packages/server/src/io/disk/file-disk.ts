@@ -8,7 +8,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import type { DiskChange, DiskDirectory, DiskRequest } from '../../log/disk.ts';
-import { CREATING_PREFIX, DiskChannel } from './disk-channel.ts';
+import { CREATING_PREFIX, DiskChannel, type OnFull } from './disk-channel.ts';
 import type { Fence } from './fence.ts';
 import { FileReader, FileReads } from './file-reader.ts';
 
@@ -29,6 +29,8 @@ export interface FileDiskOptions {
   readonly fences?: Fences;
   /** Receives the duration of each synced log write. */
   readonly onLogWrite?: (elapsedMs: number, name: string) => void;
+  /** Without it, a full log directory is a failure like any other. */
+  readonly onLogFull?: OnFull;
 }
 
 export class FileDisk {
@@ -46,6 +48,7 @@ export class FileDisk {
       this.#onRequestDone(request, error, elapsedMs);
     const { paths, writesDirectly, fences = UNFENCED } = options;
     this.#log = new DiskChannel(paths.log, writesDirectly, fences.log, onDone);
+    this.#log.onFull = options.onLogFull ?? null;
     this.#snap = new DiskChannel(paths.snap, false, fences.snap, onDone);
     removeUnfinished(options.paths.log);
     removeUnfinished(options.paths.snap);

@@ -61,7 +61,8 @@ export class LogSpace {
 
   get #mayFetch(): boolean {
     const { disk, ledger, purge } = this.#own;
-    if (!disk.hasAutopurge) return false;
+    // Asking for a snapshot disconnects the clients, which is in vain if none can fit.
+    if (!disk.hasAutopurge || disk.whyNoSnapshot(0, 'repair') !== null) return false;
     if (ledger.nowMs >= this.#fetchAtMs) return true;
     return purge.hasLogToFree && disk.whyNoSnapshot(this.#fetchedBytes, 'repair') === null;
   }
