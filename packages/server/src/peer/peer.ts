@@ -251,7 +251,7 @@ export class Peer {
       this.#electionBindAtMs = -1;
       this.#member?.ports.openElection();
     }
-    server.overload.tick();
+    server.overload.tick(this.#member?.uncommittedBytes ?? 0);
     this.#saver.tick();
     this.#member?.tick();
     this.#standalone?.tick();

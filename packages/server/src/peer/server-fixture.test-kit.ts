@@ -138,7 +138,7 @@ export class ServerFixture implements ClientHost {
   #endTurn(): void {
     const { server, clients } = this;
     server.loader.step(1 << 20);
-    server.overload.tick();
+    server.overload.tick(0);
     this.#saver.tick();
     this.#standalone?.tick();
     const { syncedZxid } = server.storage;

@@ -384,9 +384,10 @@ describe('the input memory of one connection', () => {
       });
       const client = fixture.client();
       const { overload } = fixture.server;
-      overload.ledger.limit = { limitBytes: 48 << 20, source: '' };
+      // Without unused capacity, the share is less than the input account would allow.
+      overload.ledger.limit = { limitBytes: 80 << 20, source: '', ceilingBytes: 1 << 20 };
       fixture.pass(200);
-      const shareBytes = (overload.queueBytes * 3) / 4;
+      const shareBytes = (overload.unsyncedBytesMax * 3) / 4;
       fixture.disk.isLogStuck = true;
       const count = Math.ceil(3_000_000 / (dataBytes + 100));
       const parts = Array.from({ length: count }, (_, index) => multiOf(index + 1, dataBytes));

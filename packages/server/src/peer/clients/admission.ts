@@ -53,10 +53,10 @@ export class Admission {
 
   /**
    * This server's share of the writes in flight; one write is always allowed. Together they must
-   * not fill the queue of a healthy member.
+   * not fill the log's queue of a healthy member, which holds them until they are committed.
    */
   get #orderedBytesMax(): number {
-    const queueBytes = Math.min(QUEUE_BYTES_MAX_DEFAULT, this.#server.overload.queueBytes);
+    const queueBytes = Math.min(QUEUE_BYTES_MAX_DEFAULT, this.#server.overload.unsyncedBytesMax);
     return (queueBytes * 3) / 4 / this.#memberCount;
   }
 

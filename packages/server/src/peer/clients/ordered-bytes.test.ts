@@ -42,6 +42,22 @@ describe('bytes of writes in flight', () => {
     assert.equal(fixture.server.stats.outstandingRequests, 0);
   });
 
+  it('use the memory that the data leaves, because distance needs them for bandwidth', () => {
+    const inProcessAt = (limitMib: number): number => {
+      const fixture = new ServerFixture();
+      fixture.server.overload.ledger.limit = { limitBytes: limitMib << 20, source: '' };
+      fixture.server.overload.measure();
+      const client = fixture.client();
+      fixture.disk.isLogStuck = true;
+      for (let xid = 1; xid <= 40; xid++) client.setData(xid, '/', new Uint8Array(900_000));
+      fixture.run();
+      return fixture.server.stats.outstandingRequests;
+    };
+    // 22 MB/s with a latency of one second.
+    assert.ok(inProcessAt(512) >= 25, `${inProcessAt(512)}`);
+    assert.ok(inProcessAt(192) < 15, `${inProcessAt(192)}`);
+  });
+
   it('count a recursive delete as the largest transaction that it may become', () => {
     const fixture = new ServerFixture({ keeper: { availabilityZone: '' } });
     const client = fixture.client();

@@ -28,13 +28,13 @@ it('leaves room for the runtime when every account is at its cap, from 192 MiB t
     const operationBytes = empty.operationBytes + ofList * storedBytes;
     const stored = { dataBytes: (1 - ofList) * storedBytes, operationBytes, messageBytes };
     const clientBytes = ofClients * capsOf(limit, { ...none, ...stored }).clientBytes;
-    const unsyncedBytes = ofLoan * capsOf(limit, { ...stored, clientBytes }).logLoanBytes;
-    const caps = capsOf(limit, { ...stored, clientBytes, unsyncedBytes });
+    const pendingBytes = ofLoan * capsOf(limit, { ...stored, clientBytes }).logLoanBytes;
+    const caps = capsOf(limit, { ...stored, clientBytes, pendingBytes });
     const reserveLeftBytes = Math.min(caps.reserveBytes, caps.reserveBytes + caps.unusedBytes);
     const sum =
       stored.dataBytes +
       reserveLeftBytes +
-      unsyncedBytes +
+      pendingBytes +
       caps.operationBytes +
       Math.max(clientBytes, caps.clientFloorBytes) +
       BUFFER_ACCOUNTS.length * caps.bufferBytes;

@@ -4,8 +4,9 @@
  * - The *capacity* holds the data.
  * - The *overhead* gives each other account a floor. The remainder is for the runtime.
  *
- * Clients may borrow the capacity that the data leaves unused. While the disk stalls, the log may
- * borrow half of the rest. The four buffer accounts share what is unused after that.
+ * Clients may borrow the capacity that the data leaves unused. Transactions that wait for the
+ * disk or for a commit may borrow half of the rest. The four buffer accounts share what is unused
+ * after that.
  */
 
 import {
@@ -47,8 +48,8 @@ export interface Demands {
   readonly operationBytes: number;
   /** Connections and watches. */
   readonly clientBytes: number;
-  /** The transactions that wait for the disk. */
-  readonly unsyncedBytes?: number;
+  /** The transactions that wait for the disk or for a commit. */
+  readonly pendingBytes?: number;
   /** `jute.maxbuffer`. */
   readonly messageBytes: number;
 }
@@ -61,7 +62,7 @@ export interface Caps {
   readonly operationBytes: number;
   readonly clientFloorBytes: number;
   readonly clientBytes: number;
-  /** What the transactions that wait for the disk may borrow. */
+  /** What the transactions that wait for the disk or for a commit may borrow. */
   readonly logLoanBytes: number;
   /** For each of `BUFFER_ACCOUNTS`. */
   readonly bufferBytes: number;
@@ -94,7 +95,7 @@ export function capsOf(limit: MemoryLimit, demands: Demands): Caps {
   const lentBytes = Math.max(0, unusedBytes) + Math.min(0, unusedBytes + reserveBytes);
   const freeBytes = Math.max(0, unusedBytes - Math.max(0, demands.clientBytes - clientFloorBytes));
   const logLoanBytes = Math.min(freeBytes * LOG_LOAN_PART, LOG_LOAN_BYTES_MAX);
-  const loanBytes = Math.min(demands.unsyncedBytes ?? 0, logLoanBytes);
+  const loanBytes = Math.min(demands.pendingBytes ?? 0, logLoanBytes);
   const shareBytes = overheadBytes * BUFFER_PART + (freeBytes - loanBytes) / BUFFER_ACCOUNTS.length;
   return {
     capacityBytes,

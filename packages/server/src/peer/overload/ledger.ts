@@ -28,7 +28,7 @@ export class Ledger {
   roomBytes = Number.POSITIVE_INFINITY;
   dataBytes = 0;
   /** Set by the owner before `measure`. */
-  unsyncedBytes = 0;
+  pendingBytes = 0;
   operationBytes = 0;
   watchBytes = 0;
   connectionBytes = 0;
@@ -215,13 +215,13 @@ export class Ledger {
     // Clients must list children to delete them, and sessions must be able to end.
     this.#longestListBytes = tree.nodes.large.longestListBytes;
     this.operationBytes = this.#longestListBytes + closingBytesOf(this.#database);
-    const { operationBytes, clientBytes, unsyncedBytes } = this;
+    const { operationBytes, clientBytes, pendingBytes } = this;
     const messageBytes = this.#messageBytes;
     this.caps = capsOf(this.limit, {
       dataBytes,
       operationBytes,
       clientBytes,
-      unsyncedBytes,
+      pendingBytes,
       messageBytes,
     });
     if (!this.hasLimit) return;

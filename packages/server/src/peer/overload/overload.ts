@@ -61,6 +61,7 @@ export class Overload {
   #stallLogAtMs = 0;
   #measureAtMs = 0;
   #measureAtCost = 0;
+  #uncommittedBytes = 0;
   /** The estimate for the watches that were admitted since the last measurement. */
   #newWatchBytes = 0;
 
@@ -137,8 +138,9 @@ export class Overload {
     this.ledger.settleAll();
   }
 
-  /** Once a turn. */
-  tick(): void {
+  /** Once a turn. Transactions that wait for a commit stay in memory even if they are synced. */
+  tick(uncommittedBytes: number): void {
+    this.#uncommittedBytes = uncommittedBytes;
     const isDue = this.ledger.nowMs >= this.#measureAtMs;
     if (isDue || this.writes.appliedCost >= this.#measureAtCost) this.measure();
   }
@@ -146,7 +148,8 @@ export class Overload {
   measure(): void {
     const { ledger, disk, log } = this;
     const memoryBefore = shown(ledger.level);
-    ledger.unsyncedBytes = this.#txnLog.unsyncedBytes * UNSYNCED_COPIES;
+    const unsyncedBytes = this.#txnLog.unsyncedBytes * UNSYNCED_COPIES;
+    ledger.pendingBytes = Math.max(unsyncedBytes, this.#uncommittedBytes);
     ledger.measure();
     disk.measure();
     this.#txnLog.marks.onSpace(disk.whyNoSnapshot(0, 'repair') === null);

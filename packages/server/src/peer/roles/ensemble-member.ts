@@ -127,6 +127,12 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     return this.#role !== null && this.#role.order !== null;
   }
 
+  /** The size of the proposals that wait for a commit. */
+  get uncommittedBytes(): number {
+    if (this.#role instanceof Learning) return this.#role.learner.uncommittedBytes;
+    return this.leading?.leader.broadcast?.backlog.uncommittedBytes ?? 0;
+  }
+
   /** 0 unless this server is a learner. */
   get leaderSilentMs(): number {
     return this.#role instanceof Learning ? this.#role.learner.watch.silentMs : 0;

@@ -28,6 +28,8 @@ export class Backlog {
   addedBytes = 0;
   /** The weight of the committed transactions that are held. */
   committedBytes = 0;
+  /** The weight of the other proposals. */
+  uncommittedBytes = 0;
   readonly #limits: ZabLimits;
   readonly #held = new RingQueue<Proposal>();
   /** By zxid, the leader that each reconfiguration designated. The log does not record it. */
@@ -49,12 +51,14 @@ export class Backlog {
     this.#held.push(proposal);
     this.lastProposed = proposal.zxid;
     this.addedBytes += weightOf(proposal);
+    this.uncommittedBytes += weightOf(proposal);
   }
 
   /** `leaderSid` is the leader after a reconfiguration, or -1 for any other transaction. */
   commit(proposal: Proposal, leaderSid: number): void {
     this.lastCommitted = proposal.zxid;
     this.committedBytes += weightOf(proposal);
+    this.uncommittedBytes -= weightOf(proposal);
     if (leaderSid >= 0) this.#designated.set(proposal.zxid, leaderSid);
   }
 

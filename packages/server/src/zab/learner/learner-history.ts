@@ -62,6 +62,10 @@ export class LearnerHistory {
     return this.#lastSeen;
   }
 
+  get pendingBytes(): number {
+    return this.#pendingBytes;
+  }
+
   get lastCommitted(): number {
     return this.#lastCommitted;
   }

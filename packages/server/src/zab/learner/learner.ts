@@ -282,6 +282,10 @@ export class Learner {
     return this.#traffic?.history.unapplied() ?? [];
   }
 
+  get uncommittedBytes(): number {
+    return this.#traffic?.history.pendingBytes ?? 0;
+  }
+
   /** The handler for Zabra-only packets; null until the history has started. */
   get handOver() {
     return this.#traffic?.handOver ?? null;
