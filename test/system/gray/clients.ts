@@ -21,6 +21,8 @@ export interface Noticed {
   readonly short: { readonly disconnections: number; readonly expiries: number };
   /** The longest time from the first attempt of a request to its success, or to the present. */
   readonly stallMs: number;
+  /** The same for the sessions with the long timeout. */
+  readonly longStallMs: number;
   readonly requestsPerSecond: number;
   readonly writtenBytesPerSecond: number;
   /** Whether the member's process is gone. */
@@ -31,13 +33,18 @@ function emptyRecord() {
   const errors: Record<string, number> = {};
   const sums = { disconnections: 0, expiries: 0, stallMs: 0, requests: 0, writtenBytes: 0 };
   const short = { disconnections: 0, expiries: 0 };
-  return { sinceMs: performance.now(), errors, short, ...sums };
+  return { sinceMs: performance.now(), errors, short, longStallMs: 0, ...sums };
+}
+
+interface Wait {
+  readonly sinceMs: number;
+  readonly sessionMs: number;
 }
 
 export class Clients {
   readonly #member: Member;
   readonly #sessions: ZooKeeperClient[] = [];
-  readonly #waiting = new Set<{ readonly sinceMs: number }>();
+  readonly #waiting = new Set<Wait>();
   #record = emptyRecord();
   #isOpen = true;
 
@@ -64,16 +71,20 @@ export class Clients {
     return zk;
   }
 
-  /** Sends a request until it succeeds. */
-  async request(send: () => Promise<unknown>, writtenBytes = 0): Promise<void> {
-    const wait = { sinceMs: performance.now() };
+  /** Sends a request until it succeeds. `sessionMs` is the timeout of its session. */
+  async request(
+    send: () => Promise<unknown>,
+    writtenBytes = 0,
+    sessionMs = LONG_SESSION_MS,
+  ): Promise<void> {
+    const wait = { sinceMs: performance.now(), sessionMs };
     this.#waiting.add(wait);
     while (this.#isOpen) {
       try {
         await send();
         this.#record.requests++;
         this.#record.writtenBytes += writtenBytes;
-        this.noteWaitSince(wait.sinceMs);
+        this.noteWaitSince(wait.sinceMs, sessionMs);
         break;
       } catch (error) {
         if (!isZooKeeperError(error)) throw error;
@@ -96,20 +107,21 @@ export class Clients {
     void repeat();
   }
 
-  noteWaitSince(sinceMs: number): void {
-    const waitedMs = performance.now() - Math.max(sinceMs, this.#record.sinceMs);
-    this.#record.stallMs = Math.max(this.#record.stallMs, waitedMs);
+  noteWaitSince(sinceMs: number, sessionMs = LONG_SESSION_MS): void {
+    const record = this.#record;
+    const waitedMs = Math.round(performance.now() - Math.max(sinceMs, record.sinceMs));
+    record.stallMs = Math.max(record.stallMs, waitedMs);
+    if (sessionMs > SHORT_SESSION_MS) record.longStallMs = Math.max(record.longStallMs, waitedMs);
   }
 
   /** Returns what the clients have noticed since the previous call. */
   take(): Noticed {
-    for (const { sinceMs } of this.#waiting) this.noteWaitSince(sinceMs);
-    const { sinceMs, stallMs, requests, writtenBytes, ...events } = this.#record;
+    for (const { sinceMs, sessionMs } of this.#waiting) this.noteWaitSince(sinceMs, sessionMs);
+    const { sinceMs, requests, writtenBytes, ...events } = this.#record;
     const seconds = (performance.now() - sinceMs) / 1000;
     this.#record = emptyRecord();
     return {
       ...events,
-      stallMs: Math.round(stallMs),
       requestsPerSecond: Math.round(requests / seconds),
       writtenBytesPerSecond: Math.round(writtenBytes / seconds),
       hasExited: !this.#member.server.running,

@@ -13,6 +13,7 @@ const QUIET: Noticed = {
   expiries: 0,
   short: { disconnections: 0, expiries: 0 },
   stallMs: 0,
+  longStallMs: 0,
   hasExited: false,
   requestsPerSecond: 30,
   writtenBytesPerSecond: 500,

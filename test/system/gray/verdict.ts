@@ -29,6 +29,7 @@ export function totalOf(members: readonly Noticed[]) {
     expiries: sum((one) => one.expiries),
     exits: sum((one) => Number(one.hasExited)),
     stallMs: Math.max(...members.map((one) => one.stallMs)),
+    longStallMs: Math.max(...members.map((one) => one.longStallMs)),
     requestsPerSecond: sum((one) => one.requestsPerSecond),
     writtenBytesPerSecond: sum((one) => one.writtenBytesPerSecond),
   };
@@ -41,7 +42,7 @@ export function describeNoticed(members: readonly Noticed[]): string {
     `${total.errors} errors${codes.length > 0 ? ` (${codes.join(', ')})` : ''}`,
     `${total.disconnections} disconnections`,
     `${total.expiries} expiries`,
-    `stall ${total.stallMs} ms`,
+    `stall ${total.stallMs} ms (long sessions ${total.longStallMs})`,
     `${total.requestsPerSecond} requests/s`,
     `${(total.writtenBytesPerSecond / 1e6).toFixed(1)} MB/s`,
     ...(total.exits > 0 ? [`${total.exits} exited`] : []),

@@ -22,8 +22,8 @@ export async function probes(clients: Clients): Load {
     clients.connect(SHORT_SESSION_MS),
   ]);
   const data = randomBytes(PROBE_CREATE_BYTES);
-  const repeat = (send: () => Promise<unknown>, bytes: number) =>
-    clients.every(PROBE_PERIOD_MS, () => clients.request(send, bytes));
+  const repeat = (send: () => Promise<unknown>, bytes: number, sessionMs: number) =>
+    clients.every(PROBE_PERIOD_MS, () => clients.request(send, bytes, sessionMs));
   // The first update creates its znode, so that a refusal is recorded like any other.
   let path: string | null = null;
   const update = async () => {
@@ -31,9 +31,10 @@ export async function probes(clients: Clients): Load {
     await updater.setData(path, 'x');
   };
   return () => {
-    repeat(() => creator.create('/probe-', data, { sequential: true }), data.length);
-    repeat(update, 1);
-    repeat(() => reader.getData(path ?? '/'), 0);
+    const create = () => creator.create('/probe-', data, { sequential: true });
+    repeat(create, data.length, LONG_SESSION_MS);
+    repeat(update, 1, SHORT_SESSION_MS);
+    repeat(() => reader.getData(path ?? '/'), 0, SHORT_SESSION_MS);
   };
 }
 
