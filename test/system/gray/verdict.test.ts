@@ -58,9 +58,13 @@ it('the sick member may lose short sessions, but only in a long stall', () => {
     [{ ...lost, disconnections: 2, stallMs: 3400 }, 0],
     [{ ...lost, disconnections: 2, stallMs: 3300 }, 2],
     [{ ...lost, disconnections: 3, stallMs: 3400 }, 2],
+    [{ ...lost, disconnections: 2, stallMs: 9000, longStallMs: 1400 }, 0],
+    [{ ...lost, disconnections: 2, stallMs: 3400, longStallMs: 1401 }, 1],
+    [{ stallMs: 9000, longStallMs: 1400 }, 1],
   ];
+  const apache = observation({}, { stallMs: 4000, longStallMs: 1000 });
   for (const [zabra, count] of cases) {
-    const found = differences(observation({}, zabra), observation({}, { stallMs: 4000 }));
+    const found = differences(observation({}, zabra), apache);
     assert.equal(found.length, count);
   }
 });

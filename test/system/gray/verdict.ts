@@ -58,7 +58,10 @@ export function differences(zabra: Observation, apache: Observation, wasStopped 
     members.filter((one) => one.isHealthy === isHealthy);
   const ofHealthy = worseFigures(of(zabra, true), of(apache, true));
   if (wasStopped || of(apache, false).some(({ hasExited }) => hasExited)) return ofHealthy;
-  const ofSick = worseFigures(of(zabra, false).map(withoutShortSessions), of(apache, false));
+  const [own, control] = [of(zabra, false), of(apache, false)];
+  const ofSick = own.some(mayLoseShortSessions)
+    ? worseFigures(own.map(withoutShortSessions), control.map(withLongStall))
+    : worseFigures(own, control);
   return [...ofHealthy, ...ofSick.map((name) => `${name} on the sick member`)];
 }
 
@@ -72,12 +75,19 @@ function worseFigures(zabra: readonly Noticed[], apache: readonly Noticed[]): st
 }
 
 /** Guarantee 2 does not cover a session in a stall of a third of its timeout. */
+function mayLoseShortSessions({ short, stallMs }: Noticed): boolean {
+  return short.disconnections > 0 && stallMs >= SHORT_SESSION_MS / 3;
+}
+
+function withLongStall(noticed: Noticed): Noticed {
+  return { ...noticed, stallMs: noticed.longStallMs };
+}
+
 function withoutShortSessions(noticed: Noticed): Noticed {
-  const { short, stallMs, disconnections, expiries, errors } = noticed;
-  if (short.disconnections === 0 || stallMs < SHORT_SESSION_MS / 3) return noticed;
+  const { short, disconnections, expiries, errors } = noticed;
   const refusals = errors[REFUSED] ?? 0;
   return {
-    ...noticed,
+    ...withLongStall(noticed),
     errors: disconnections > short.disconnections ? errors : { [REFUSED]: refusals },
     disconnections: disconnections - short.disconnections,
     expiries: expiries - short.expiries,
