@@ -13,11 +13,14 @@ import type { IoThreads } from '../io/threads/io-threads.ts';
 import * as Tuning from '../ops/base/tuning.ts';
 import { capacityOf, capsOf, type MemoryLimit } from '../peer/overload/budget.ts';
 import { Backstop, isNearLimit, lineOf, type ProcessSample } from './backstop.ts';
+import { letHeapTriple } from './speed-flags.ts';
 
 /** Enlarged receive buffers may take this part of the input account's cap. */
 const RECEIVE_BUFFERS_PART = 1 / 4;
 
 const MIB = 1 << 20;
+/** With this limit, a server can always spend some tens of MiB on speed. */
+const ROOMY_BYTES = 1024 * MIB;
 
 interface Watched {
   readonly connectionCount: number;
@@ -43,7 +46,7 @@ export function threadMemoryObjection(count: number, configuredBytes: number): s
 
 /** Whether the memory limit is high enough to spend some tens of MiB on speed. */
 export function hasSpareMemory(configuredBytes: number): boolean {
-  return limitOf(configuredBytes).limitBytes >= 2 ** 30;
+  return limitOf(configuredBytes).limitBytes >= ROOMY_BYTES;
 }
 
 export class MemoryWatch {
@@ -58,6 +61,7 @@ export class MemoryWatch {
   #lookAtMs = 0;
   #idleLookAtMs = 0;
   #lookAtThroughput = 0;
+  #mayHeapTriple = false;
 
   /** `configuredBytes` is `zabra.memoryLimit`, or 0. */
   constructor(configuredBytes: number, server: Watched, threads: Threads | null = null) {
@@ -106,6 +110,9 @@ export class MemoryWatch {
       lineOf(limitBytes) - this.#kernelBytes,
     );
     const isCalm = residentBytes <= limitBytes * Tuning.CALM_PART;
+    const mayHeapTriple = isCalm || limitBytes >= ROOMY_BYTES;
+    if (mayHeapTriple !== this.#mayHeapTriple) letHeapTriple(mayHeapTriple);
+    this.#mayHeapTriple = mayHeapTriple;
     this.#lookAtMs = nowMs + (isCalm ? Tuning.CALM_SAMPLE_MS : Tuning.SAMPLE_MS);
     this.#idleLookAtMs = isCalm ? nowMs + Tuning.IDLE_SAMPLE_MS : this.#lookAtMs;
     this.#lookAtThroughput = throughputBytes + limitBytes * Tuning.SAMPLE_THROUGHPUT_PART;

@@ -49,7 +49,7 @@ import { AUDIT_SOURCE, auditServer } from '../peer/clients/audit-log.ts';
 import { Peer } from '../peer/peer.ts';
 import { SLAB_BYTES_MAX } from '../tree/slabs.ts';
 import { hasSpareMemory, MemoryWatch, threadMemoryObjection } from './memory-watch.ts';
-import { tradeMemoryForSpeed } from './speed-flags.ts';
+import { inlineMore } from './speed-flags.ts';
 
 type Tail<T extends readonly unknown[]> = T extends readonly [unknown, ...infer R] ? R : never;
 
@@ -101,7 +101,7 @@ export class ServerProcess {
     const seed = randomInt(SEED_MAX);
     const gate = new SocketGate(openFileMax(), log);
     const isRoomy = hasSpareMemory(edge.memoryLimitBytes);
-    if (isRoomy) tradeMemoryForSpeed();
+    if (isRoomy) inlineMore();
     const reserve = isRoomy ? new PageReserve(SLAB_BYTES_MAX) : null;
     this.#peer = new Peer(
       { config, reader: this.#disk.reader, hashes: nodeHashes, seed, newSlab: reserve?.take },

@@ -2,10 +2,16 @@
 
 import v8 from 'node:v8';
 
-export function tradeMemoryForSpeed(): void {
-  // By default V8 lets a heap that does not grow accumulate about 8 MiB of garbage, including
-  // buffers. The log's buffers then cause several full collections per second on a busy follower.
-  v8.setFlagsFromString('--heap-growing-percent=200');
-  // The tree's code consists of small accessors, which exhaust V8's default budget of 920 bytes.
+/**
+ * By default V8 lets a heap that does not grow accumulate about 8 MiB of garbage, including
+ * buffers. The log's buffers then cause several full collections per second on a busy follower.
+ * A change takes effect after the next full collection.
+ */
+export function letHeapTriple(isAllowed: boolean): void {
+  v8.setFlagsFromString(`--heap-growing-percent=${isAllowed ? 200 : 0}`);
+}
+
+/** The tree's code consists of small accessors, which exhaust V8's default budget of 920 bytes. */
+export function inlineMore(): void {
   v8.setFlagsFromString('--max-inlined-bytecode-size-cumulative=3000');
 }
