@@ -7,6 +7,9 @@ const FACTOR = 20;
 
 const realNow = performance.now.bind(performance);
 performance.now = () => realNow() / FACTOR;
+// A wall clock that ran faster would look like a suspended host, which ends every lease.
+const startMs = Date.now();
+Date.now = () => Math.floor(startMs + performance.now());
 
 for (const name of ['setTimeout', 'setInterval'] as const) {
   const real = globalThis[name];
