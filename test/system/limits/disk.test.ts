@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { ZooKeeperClient } from '@zabra/client';
 import { PATIENT, TestEnsemble } from '../../integration/process/ensemble.ts';
@@ -16,6 +17,8 @@ import { connectTo, Filling, gaugeOf, isAccepted } from './filling.ts';
 const run = promisify(execFile);
 const ZABRA = join(ROOT, 'bin/zabra');
 const PURGE = 'autopurge.purgeInterval=1';
+/** Long enough for a member to have tried every way to free its disk. */
+const FULL_MS = 1500;
 /** The file system exists only in the server's own mount namespace. */
 const MOUNT = 'mount -t tmpfs -o size=64m none "$0" && exec "$@"';
 
@@ -104,7 +107,7 @@ it('a follower whose whole disk another program takes keeps its clients, and cat
       await writer.create('/data', '');
       const file = `/proc/${follower.pid}/root${dirname(follower.configFile)}/data/version-2/other`;
       let data = Buffer.alloc(0);
-      // The follower may notice the full disk before it writes. It must keep its clients then too.
+      // The follower may notice the full disk before it writes, so this can take several attempts.
       await waitFor('a write that finds the disk full', 60_000, async () => {
         assert.throws(() => writeFileSync(file, new Uint8Array(64 << 20)), { code: 'ENOSPC' });
         data = randomBytes(100_000);
@@ -114,6 +117,16 @@ it('a follower whose whole disk another program takes keeps its clients, and cat
         await reader.sync('/data');
         return /ENOSPC/.test(follower.log());
       });
+      // If it notices first, it must not leave to ask for a snapshot that cannot fit.
+      assert.throws(() => writeFileSync(file, new Uint8Array(64 << 20)), { code: 'ENOSPC' });
+      await waitFor('a full disk', 10_000, async () => {
+        return (await gaugeOf(follower, 'zabra_disk_state')) === 2;
+      });
+      await writer.create('/later', '');
+      await follower.waitForLog(/falls behind until its disk has space/);
+      await sleep(FULL_MS);
+      rmSync(file);
+      await reader.sync('/data');
       assert.deepEqual(Buffer.from((await reader.getData('/data')).data ?? []), data);
       assert.deepEqual(states, []);
       const logFile = await waitFor('the write in the log', 10_000, () =>
