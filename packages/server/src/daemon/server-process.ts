@@ -43,6 +43,7 @@ import { PageReserve } from '../io/page-reserve.ts';
 import { IoThreads } from '../io/threads/io-threads.ts';
 import { serverPrefaces } from '../io/tls/quorum-tls.ts';
 import { STALL_WARNING_MS } from '../ops/base/tuning.ts';
+import { awaitsRepair } from '../peer/api/options.ts';
 import type { PeerStatus } from '../peer/api/peer-status.ts';
 import { type LogLevel, TURN_INTERVAL_MS } from '../peer/api/ready.ts';
 import { AUDIT_SOURCE, auditServer } from '../peer/clients/audit-log.ts';
@@ -273,8 +274,7 @@ export class ServerProcess {
 
   /** A member waits, because the others go on without it, as they do if its disk is frozen. */
   #waitsForSpace(failure: string): boolean {
-    const { autoRepair, ensemble } = this.#settings.peer;
-    if (!autoRepair || (ensemble?.members.length ?? 0) < 2 || this.isStopping) return false;
+    if (!awaitsRepair(this.#settings.peer) || this.isStopping) return false;
     const nowMs = systemClock.nowMs();
     if (nowMs < this.#fullWarningAtMs) return true;
     this.#fullWarningAtMs = nowMs + STALL_WARNING_MS;

@@ -7,6 +7,7 @@
 import { ConfigError, EXIT_DATA_DIRECTORY, EXIT_WRITE } from '../config/config-error.ts';
 import type { DataDirectories } from '../config/data-directories.ts';
 import type { Fences } from '../io/disk/file-disk.ts';
+import { isNoSpace } from '../io/disk/no-space.ts';
 import { DirectoryLock, type LockOptions } from '../io/lock/directory-lock.ts';
 
 export interface DataLock {
@@ -38,10 +39,8 @@ export async function lockData(
 
 async function lockOne(directory: string, options: LockOptions): Promise<DirectoryLock> {
   const outcome = await DirectoryLock.take(directory, options).catch((error) => {
-    const { code, message } = error as NodeJS.ErrnoException;
-    const isFull = code === 'ENOSPC' || code === 'EDQUOT';
-    const why = `Cannot lock "${directory}": ${message}`;
-    throw new ConfigError(why, isFull ? EXIT_WRITE : EXIT_DATA_DIRECTORY);
+    const why = `Cannot lock "${directory}": ${(error as Error).message}`;
+    throw new ConfigError(why, isNoSpace(error) ? EXIT_WRITE : EXIT_DATA_DIRECTORY);
   });
   if (outcome.kind === 'taken') return outcome.lock;
   const why = `Cannot use the data directories: ${outcome.holder} uses "${directory}"`;

@@ -23,6 +23,7 @@
 import fs from 'node:fs';
 import process from 'node:process';
 import { promisify } from 'node:util';
+import { noSpace } from './no-space.ts';
 
 const open = promisify(fs.open);
 const close = promisify(fs.close);
@@ -174,10 +175,6 @@ export class DirectFile {
       writeFrom(0);
     });
   }
-}
-
-function noSpace(detail: string): NodeJS.ErrnoException {
-  return Object.assign(new Error(`ENOSPC: ${detail}`), { code: 'ENOSPC' });
 }
 
 function paddedEnd(end: number): number {

@@ -25,6 +25,7 @@ import type { CreateFile, DiskChange, FinishFile, WriteFile } from '../../log/di
 import { mayFail, type ReplaceFile, type TruncateFile } from '../../log/disk.ts';
 import { DirectFile, makeStage, O_DSYNC, STAGE_BYTES_MAX } from './direct-file.ts';
 import type { Fence } from './fence.ts';
+import { isNoSpace } from './no-space.ts';
 
 const open = promisify(fs.open);
 const close = promisify(fs.close);
@@ -142,7 +143,7 @@ export class DiskChannel {
       return null;
     } catch (error) {
       const failure = describe(request, this.#directoryPath, error);
-      if (isRepeatable && isFull(error) && this.onFull?.(failure) === true) return FULL;
+      if (isRepeatable && isNoSpace(error) && this.onFull?.(failure) === true) return FULL;
       if (isFatal) this.#failure = failure;
       return failure;
     }
@@ -355,11 +356,6 @@ async function syncUnwritable(file: string): Promise<void> {
 
 function isDenied(error: unknown): boolean {
   return (error as NodeJS.ErrnoException).code === 'EACCES';
-}
-
-function isFull(error: unknown): boolean {
-  const { code } = error as NodeJS.ErrnoException;
-  return code === 'ENOSPC' || code === 'EDQUOT';
 }
 
 async function closeFile({ plainFd, syncFd, direct }: OpenFile): Promise<void> {

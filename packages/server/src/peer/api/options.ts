@@ -75,6 +75,11 @@ export function memberPace(config: PeerConfig): MemberPace {
   return new MemberPace(failureDetectionMs, Math.max(Math.floor(pingMs), PING_MS_MIN));
 }
 
+/** Whether a server with damaged data or a full disk keeps running, while the others serve. */
+export function awaitsRepair({ autoRepair, ensemble }: PeerConfig): boolean {
+  return autoRepair && (ensemble?.members.length ?? 0) > 1;
+}
+
 /** A member that acknowledges nothing for syncLimit counts as stuck. One write may take half. */
 const WRITE_PART = 1 / 2;
 
@@ -96,7 +101,7 @@ export function storageOptions(config: PeerConfig, listener: StorageListener): S
     dbAutocreate: config.dbAutocreate || config.ensemble === null,
     initializeMarker: config.initializeMarker,
     serializeLastProcessedZxid: config.serializeLastProcessedZxid,
-    awaitsRepair: config.autoRepair && (config.ensemble?.members.length ?? 0) > 1,
+    awaitsRepair: awaitsRepair(config),
     scrubIntervalMs: config.scrubIntervalMs,
     scrubBytesPerSecond: config.scrubBytesPerSecond,
     listener,
