@@ -43,3 +43,22 @@ it("counts the kernel's queues as soon as they have grown", () => {
     [false, true, false],
   );
 });
+
+it('lets the heap triple while half of a small limit is free, and always with a large one', (t) => {
+  const setFlags = t.mock.method(v8, 'setFlagsFromString', () => undefined);
+  const growthFlagsAt = (limitMib: number): unknown[] => {
+    setFlags.mock.resetCalls();
+    const onMemoryLimit = () => undefined;
+    const server = { connectionCount: 0, storedBytes: 0, throughputBytes: 0, onMemoryLimit };
+    const watch = new MemoryWatch(limitMib * MIB, server);
+    kernelMemory.queuedBytes = (limitMib / 2) * MIB;
+    watch.afterTurn(1000);
+    kernelMemory.queuedBytes = 0;
+    watch.afterTurn(2000);
+    const flags = setFlags.mock.calls.map((call) => call.arguments[0]);
+    return flags.filter((flag) => flag?.startsWith('--heap-growing'));
+  };
+  const [triple, usual] = ['--heap-growing-percent=200', '--heap-growing-percent=0'];
+  assert.deepEqual(growthFlagsAt(1023), [triple, usual, triple]);
+  assert.deepEqual(growthFlagsAt(1024), [triple]);
+});

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CreateMode, OpCode } from '@zabra/protocol';
 import { RESERVE_EPHEMERALS } from '../../ops/base/tuning.ts';
-import { capacityOf } from './budget.ts';
+import { BUFFER_ACCOUNTS, capacityOf } from './budget.ts';
 import {
   children,
   create,
@@ -251,6 +251,21 @@ describe('full memory', () => {
     assert.ok(dataBytes > 3 * MIB && dataBytes < 4.5 * MIB, `${dataBytes}`);
     assert.equal(level, Level.FULL);
     assert.equal(fixture.ask(create('/lock', 10, CreateMode.EPHEMERAL)), 'OK');
+  });
+
+  it('takes the memory of uncommitted proposals from the buffers, until they are committed', () => {
+    const fixture = new OverloadFixture();
+    fixture.setLimit(512 * MIB);
+    const { overload } = fixture.server;
+    const bufferBytesAt = (uncommittedBytes: number): number => {
+      overload.tick(uncommittedBytes);
+      overload.measure();
+      return overload.ledger.caps.bufferBytes;
+    };
+    const idleBytes = bufferBytesAt(0);
+    const chargedBytes = (idleBytes - bufferBytesAt(60 * MIB)) * BUFFER_ACCOUNTS.length;
+    assert.equal(Math.round(chargedBytes / MIB), 60);
+    assert.equal(bufferBytesAt(0), idleBytes);
   });
 
   it('drops cached child lists that the output has no room for', () => {
