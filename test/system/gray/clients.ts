@@ -87,12 +87,17 @@ export class Clients {
         this.noteWaitSince(wait.sinceMs, sessionMs);
         break;
       } catch (error) {
-        if (!isZooKeeperError(error)) throw error;
-        this.#record.errors[error.code] = (this.#record.errors[error.code] ?? 0) + 1;
-        await sleep(RETRY_MS);
+        await this.#afterFailure(error);
       }
     }
     this.#waiting.delete(wait);
+  }
+
+  /** Records the error, and waits until the next attempt is due. */
+  async #afterFailure(error: unknown): Promise<void> {
+    if (!isZooKeeperError(error)) throw error;
+    this.#record.errors[error.code] = (this.#record.errors[error.code] ?? 0) + 1;
+    await sleep(RETRY_MS);
   }
 
   /** Runs `step` once per period, in the background. Missed periods are not made up for. */
@@ -105,6 +110,31 @@ export class Clients {
       }
     };
     void repeat();
+  }
+
+  /**
+   * Sends a request once per period, also while an earlier one waits. Otherwise, a slow reply would
+   * hide the longer waits of the requests that were due behind it. Requests that fail together
+   * share their further attempts, so the number of errors does not depend on how many were waiting.
+   */
+  pipeline(periodMs: number, send: () => Promise<unknown>, writtenBytes: number): void {
+    let retry: Promise<void> | null = null;
+    const retryAfter = async (error: unknown): Promise<void> => {
+      await this.#afterFailure(error);
+      await this.request(send);
+      retry = null;
+    };
+    const sendOnce = async (): Promise<void> => {
+      try {
+        await send();
+      } catch (error) {
+        retry ??= retryAfter(error);
+        await retry;
+      }
+    };
+    this.every(periodMs, async () => {
+      if (retry === null) void this.request(sendOnce, writtenBytes);
+    });
   }
 
   noteWaitSince(sinceMs: number, sessionMs = LONG_SESSION_MS): void {

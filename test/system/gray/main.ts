@@ -7,7 +7,6 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { programIn } from '../../integration/process/releases.ts';
 import { ROOT } from '../../integration/process/server-process.ts';
@@ -17,7 +16,6 @@ import type { Observation } from './observation.ts';
 import { describeScenario, drawScenarios, type Scenario } from './scenarios.ts';
 import { compileTools, type Setting, Trial } from './trial.ts';
 import * as verdicts from './verdict.ts';
-import { BURST } from './workloads.ts';
 
 const APACHE = 'apache-3.9.5';
 const WORDS: Readonly<Record<verdicts.Verdict, string>> = {
@@ -112,8 +110,8 @@ async function compare(scenario: Scenario): Promise<verdicts.Verdict> {
     const control = startTrial<Observation>(APACHE, scenario, `${scenario.row}.${run}`);
     await Promise.all([own.ready, control.ready]);
     control.begin();
-    // The bursts of the two systems alternate, so that they do not compete for the CPUs.
-    if (scenario.workload === 'bursts') await sleep(BURST.periodMs / 2);
+    // The bursts of one system would take the CPUs from a member of the other that catches up.
+    if (scenario.workload === 'bursts') await control.result;
     own.begin();
     const [zabra, apache] = await Promise.all([own.result, control.result]);
     print('Zabra', zabra);

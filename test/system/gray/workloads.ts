@@ -7,8 +7,8 @@ import { type Clients, LONG_SESSION_MS, SHORT_SESSION_MS } from './clients.ts';
 
 const PROBE_PERIOD_MS = 100;
 const PROBE_CREATE_BYTES = 50;
-/** A burst lasts less than half of its period, at 22 MB/s. */
-export const BURST = { periodMs: 4000, writeCount: 40, gapMs: 40, bytes: 900_000 };
+/** A burst lasts 1.6 s, at 22 MB/s. */
+const BURST = { periodMs: 4000, writeCount: 40, gapMs: 40, bytes: 900_000 };
 const WATCHES = { znodeCount: 500, sessionsPerMember: 4, periodMs: 200, changeCount: 10 };
 
 /** Sets up a load, and returns the function that starts it. */
@@ -22,8 +22,8 @@ export async function probes(clients: Clients): Load {
     clients.connect(SHORT_SESSION_MS),
   ]);
   const data = randomBytes(PROBE_CREATE_BYTES);
-  const repeat = (send: () => Promise<unknown>, bytes: number, sessionMs: number) =>
-    clients.every(PROBE_PERIOD_MS, () => clients.request(send, bytes, sessionMs));
+  const repeat = (send: () => Promise<unknown>, bytes: number) =>
+    clients.every(PROBE_PERIOD_MS, () => clients.request(send, bytes, SHORT_SESSION_MS));
   // The first update creates its znode, so that a refusal is recorded like any other.
   let path: string | null = null;
   const update = async () => {
@@ -32,9 +32,9 @@ export async function probes(clients: Clients): Load {
   };
   return () => {
     const create = () => creator.create('/probe-', data, { sequential: true });
-    repeat(create, data.length, LONG_SESSION_MS);
-    repeat(update, 1, SHORT_SESSION_MS);
-    repeat(() => reader.getData(path ?? '/'), 0, SHORT_SESSION_MS);
+    clients.pipeline(PROBE_PERIOD_MS, create, data.length);
+    repeat(update, 1);
+    repeat(() => reader.getData(path ?? '/'), 0);
   };
 }
 
