@@ -319,9 +319,10 @@ it('shows a leader failure on the timeline, and works without a quorum', async (
   await leader.end('SIGKILL');
   const events = card(page, 'Timeline').locator('li.event');
   const attached = { state: 'attached' } as const;
+  // The poll that overlaps with the kill shows only that the leader has stopped answering.
   await events
     .filter({ hasText: `:${leader.clientPort}` })
-    .getByText('The leader stopped serving')
+    .getByText(/^(The leader stopped serving|Does not serve):/)
     .waitFor(attached);
   await events
     .getByText(/^Left its leader: ./)

@@ -225,7 +225,8 @@ it('shows a failover as one row that expands', async () => {
   const { clientPort } = await ensemble.leader();
   for (const page of pages) {
     const row = rowsOf(page).first();
-    const detail = row.getByText('The leader stopped serving');
+    // The poll that overlaps with the kill shows only that the leader has stopped answering.
+    const detail = row.getByText(/^(The leader stopped serving|Does not serve):/).first();
     await detail.waitFor({ state: 'attached' });
     const summary = row.locator('summary').filter({ hasText: `:${clientPort}` });
     await tabTo(summary);

@@ -6,8 +6,7 @@
 
 import { epochOf } from '@zabra/protocol';
 import type { NotableEvent } from '../../peer/context/notable-events.ts';
-import { isSeen } from '../../remote/member-poll.ts';
-import type { MemberState } from '../../remote/member-state.ts';
+import { isSeen, type MemberAnswer, type Presence } from '../../remote/member-poll.ts';
 import { addressOf } from '../../remote/members.ts';
 import type { TimelineEvent } from '../api/shapes.ts';
 
@@ -16,6 +15,8 @@ const EVENTS_MAX = 500;
 export class Timeline {
   #events: TimelineEvent[] = [];
   readonly #roles = new Map<string, string>();
+  /** The members that have stopped answering, and of which it is not known whether they serve. */
+  readonly #silent = new Set<string>();
   /** The events in each member's last report. */
   readonly #known = new Map<string, ReadonlySet<string>>();
 
@@ -24,16 +25,17 @@ export class Timeline {
     return this.#events;
   }
 
-  /** Returns whether the role has changed. */
-  onState({ endpoint, role, presence, zxid, reason }: MemberState, timeMs: number): boolean {
+  /** Returns whether it has recorded an event. */
+  onState({ endpoint, role, presence, zxid, reason }: MemberAnswer, timeMs: number): boolean {
     const member = addressOf(endpoint);
     const term = role === 'leader' ? `the leader of epoch ${epochOf(zxid)}` : `a ${role}`;
     const now = role === null ? '' : term.replace('a observer', 'an observer');
     const before = this.#roles.get(member);
     this.#roles.set(member, now);
-    if (before === undefined || before === now) return false;
-    const was = before.startsWith('the leader') ? 'The leader stopped' : 'Stopped';
-    const loss = isSeen(presence) ? `${was} serving` : `${was} answering the console`;
+    const endsSilence = isSeen(presence) && this.#silent.delete(member);
+    if (before === undefined || (before === now && !endsSilence)) return false;
+    if (!isSeen(presence)) this.#silent.add(member);
+    const loss = lossText(before, presence);
     const text = role === null ? `${loss}: ${reason.replace(member, 'it')}` : `Serves as ${now}`;
     const level = role === null ? 'error' : 'info';
     this.#add([{ timeMs, member, level, text, isReported: false, isElection: role === 'leader' }]);
@@ -57,4 +59,11 @@ export class Timeline {
     const all = [...oldestFirst.toReversed(), ...this.#events];
     this.#events = all.sort((a, b) => b.timeMs - a.timeMs).slice(0, EVENTS_MAX);
   }
+}
+
+function lossText(roleBefore: string, presence: Presence): string {
+  // It may have stopped at any time while it did not answer.
+  if (roleBefore === '') return 'Does not serve';
+  const subject = roleBefore.startsWith('the leader') ? 'The leader stopped' : 'Stopped';
+  return isSeen(presence) ? `${subject} serving` : `${subject} answering the console`;
 }
