@@ -13,7 +13,7 @@ import { findMembers } from '../../remote/member-search.ts';
 import { askMembers, type MemberState } from '../../remote/member-state.ts';
 import { addressOf, hasAddress, type MemberEndpoint, endpointsOf } from '../../remote/members.ts';
 import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
-import type { EnsembleState, MemberRow, Sample } from '../api/shapes.ts';
+import type { EnsembleState, MemberRow, Sample, TimelineEvent } from '../api/shapes.ts';
 import { type Poll, sampleOf } from './charts.ts';
 import { Timeline } from './timeline.ts';
 import { latencyOf } from './write-latency.ts';
@@ -39,6 +39,8 @@ export class Monitor {
   readonly #silence = new Map<string, string | null>();
   readonly #first: Promise<void>;
   #poll: Poll = { timeMs: 0, states: [] };
+  /** The timeline at the end of the last poll. A row that changed its start would collapse. */
+  #events: readonly TimelineEvent[] = [];
   #fullPollDueMs = 0;
   #discoveredMs = 0;
   #isWatched = false;
@@ -77,7 +79,7 @@ export class Monitor {
       findings,
       notes: [...notes, ...silent],
       samples: this.#samples,
-      timeline: this.#timeline.events,
+      timeline: this.#events,
     };
   }
 
@@ -101,6 +103,7 @@ export class Monitor {
     if (this.#poll.timeMs > 0) this.#samples.push(sampleOf(this.#poll, poll));
     if (this.#samples.length > SAMPLES_MAX) this.#samples.shift();
     this.#poll = poll;
+    this.#events = this.#timeline.events;
     if (!this.#isStopped) this.#timer = setTimeout(() => void this.#run(), POLL_MS);
   }
 
