@@ -6,15 +6,17 @@ import { test } from 'node:test';
 import * as wire from '@zabra/protocol';
 import { JuteReader, JuteWriter, OpCode, utf8Encode } from '@zabra/protocol';
 import * as fc from 'fast-check';
+import { nodeHashes } from '../io/hashes.ts';
+import { digestIdentity } from '../ops/identity/digest-provider.ts';
 import type { Machine } from '../peer/api/machine.ts';
 import { type Output, Ready, takeOutput } from '../peer/api/ready.ts';
+import { decodeAnswer, decodeRequest } from './recording/decoding.ts';
 import { type Exchange, exchangesOf } from './recording/exchanges.ts';
 import { HEADER_BYTES, RecordKind, readLogin } from './recording/recording-format.ts';
 import { RecordingMachine, withRecording } from './recording/recording-machine.ts';
 import { RecordingReader } from './recording/recording-reader.ts';
 import { QUEUE_BYTES_MAX, RecordingWriter } from './recording/recording-writer.ts';
 import { inZxidOrder } from './recording/zxid-order.ts';
-import { decodeAnswer, decodeRequest } from './replay/decoding.ts';
 import { ValueText } from './replay/value-text.ts';
 import * as kit from './trial.test-kit.ts';
 
@@ -121,6 +123,69 @@ test('the records have the identities but no secret, however the bytes are split
   });
   await fc.assert(property, RUNS);
 });
+
+const digestOf = (text: string): string => digestIdentity(text, 'sha256', nodeHashes);
+const aclOf = (scheme: string, id: string): wire.Acl[] => [{ perms: 31, scheme, id }];
+
+for (const [what, acl, isKept] of [
+  ['a password after auth', aclOf('auth', `alice:${SECRET}`), false],
+  ['a password in place of a hash', aclOf('digest', `alice:${SECRET}`), false],
+  ['a password in place of an ID', aclOf('digest', SECRET), false],
+  ['a credential as a name', aclOf('digest', digestOf(SECRET)), false],
+  ['a credential as a name, without its hash', aclOf('digest', `${SECRET}:x`), false],
+  ['a name and a hash', aclOf('digest', digestOf(`alice:${SECRET}`)), true],
+  ['a SASL user', aclOf('sasl', 'author'), true],
+] as const) {
+  test(`an ACL with ${what} is ${isKept ? 'recorded as it is' : 'masked'}`, () => {
+    const create = { path: '/a', data: utf8Encode('auth'), acl: [...acl, ...acl], flags: 0 };
+    const withBody = (xid: number, type: number, write: (w: JuteWriter) => void): Uint8Array =>
+      frame((w) => {
+        wire.writeRequestHeader(w, { xid, type });
+        write(w);
+      });
+    const sent = [
+      withBody(1, OpCode.create2, (w) => wire.writeCreateRequest(w, create)),
+      withBody(2, OpCode.setACL, (w) => wire.writeSetACLRequest(w, { ...create, version: -1 })),
+      withBody(3, OpCode.multi, (w) => {
+        wire.writeMultiRequest(w, [{ type: OpCode.create, request: create }]);
+      }),
+      request(4, OpCode.getACL, '/a'),
+    ];
+    const answer = frame((w) => {
+      wire.writeReplyHeader(w, { xid: 4, zxid: 5, err: 0 });
+      wire.writeAclVector(w, acl);
+      w.raw(new Uint8Array(68), 0, 68);
+    });
+    const before = Buffer.concat([...sent, answer]);
+    const scene = new Scene().fromClient(HELLO).toClient(WELCOME);
+    for (const bytes of sent) scene.fromClient(bytes);
+    const records = scene.toClient(answer).finish().records.slice(1);
+    assert.deepEqual(Buffer.concat([...sent, answer]), before);
+    assert.ok(!fs.readFileSync(scene.file).includes(SECRET));
+    const recorded = Buffer.concat(records.map(({ payload }) => payload));
+    const original = Buffer.concat([...sent, answer].map((bytes) => bytes.subarray(4)));
+    assert.equal(recorded.length, original.length);
+    assert.equal(recorded.equals(original), isKept);
+  });
+}
+
+for (const [credential, user] of [
+  [SECRET, '*'.repeat(SECRET.length)],
+  [`alice:${SECRET}`, 'alice'],
+] as const) {
+  test(`whoAmI is recorded with the user ${user}`, () => {
+    const login = request(-4, OpCode.auth, '', 'digest', credential);
+    const scene = new Scene().fromClient(HELLO).toClient(WELCOME).fromClient(login);
+    const answer = frame((w) => {
+      wire.writeReplyHeader(w, { xid: 1, zxid: 5, err: 0 });
+      wire.writeIdVector(w, [{ scheme: 'digest', id: credential.split(':')[0] ?? '' }]);
+    });
+    const { records } = scene.fromClient(request(1, OpCode.whoAmI)).toClient(answer).finish();
+    const body = records.at(-1)?.payload.subarray(16) ?? wire.EMPTY_BYTES;
+    const clientInfo = [{ authScheme: 'digest', user }];
+    assert.deepEqual(decodeAnswer(OpCode.whoAmI, { err: 0, body }), { result: 'OK', clientInfo });
+  });
+}
 
 test('withheld and shared output is recorded once, as the client receives it', () => {
   const scene = new Scene().fromClient(HELLO).toClient(WELCOME);

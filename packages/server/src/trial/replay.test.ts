@@ -144,6 +144,18 @@ test('an answer that needs an unknown identity is not compared, until that is gi
   assert.ok(unexplainedIn(wrong) > 0);
 });
 
+test('requests and answers with masked IDs are not compared, and are no difference', () => {
+  const records = kit.recordsOf(kit.GOLDEN_RECORDING).map((record) => {
+    if (record.kind === RecordKind.REQUEST && int(record, 4) === OpCode.auth) return record;
+    const text = Buffer.from(record.payload).toString('latin1');
+    const masked = text.replaceAll(/alice:[\w+/]{27}=/g, (id) => id.replaceAll(/[^:]/g, '*'));
+    return { ...record, payload: Buffer.from(masked, 'latin1') };
+  });
+  const replay = kit.replayOf(kit.GOLDEN_DATA, kit.writeRecording(records));
+  assert.ok(reasonsIn(replay).includes('masked'));
+  assert.equal(unexplainedIn(replay), 0);
+});
+
 test('events of one closed session in another order are a documented difference', () => {
   const records = kit.recordsOf(kit.GOLDEN_RECORDING);
   const isDeletion = (record: TrafficRecord, name: string): boolean =>

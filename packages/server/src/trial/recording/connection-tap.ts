@@ -1,6 +1,6 @@
 /**
  * ConnectionTap: turns the bytes of one client connection into records. It drops the handshake,
- * which has the session's password, and the secrets of logins.
+ * which has the session's password, and the secrets in logins and ACLs.
  */
 
 import {
@@ -12,13 +12,16 @@ import {
   OpCode,
   readConnectResponse,
 } from '@zabra/protocol';
+import { withoutSecrets } from './acl-secrets.ts';
+import { decodeAnswer, decodeRequest } from './decoding.ts';
 import { isLogin, loginOf } from './logins.ts';
 import { FRAME_BYTES_MAX, RecordKind, writeLogin } from './recording-format.ts';
 import type { RecordingWriter } from './recording-writer.ts';
 
+const REQUEST_HEADER_BYTES = 8;
 const REPLY_HEADER_BYTES = 16;
-/** No mechanism has this many steps in flight. */
-const SASL_STEPS_MAX = 64;
+/** Far more than the requests that a server lets one connection have in flight. */
+const AWAITED_COUNT_MAX = 100_000;
 
 export class ConnectionTap {
   readonly fromClient: FrameReader;
@@ -26,8 +29,11 @@ export class ConnectionTap {
   readonly #number: number;
   readonly #writer: Pick<RecordingWriter, 'add'>;
   readonly #reader = new JuteReader(FRAME_BYTES_MAX);
-  /** The xids of SASL requests without a reply. */
-  readonly #saslXids: number[] = [];
+  /** By xid, the opcodes of the waiting requests whose replies may hold a secret. */
+  readonly #awaited = new Map<number, number[]>();
+  #awaitedCount = 0;
+  /** A login that is not recorded may have become the name of a user. */
+  #hasHiddenLogin = false;
   #hasRequest = false;
   #hasReply = false;
   #isClosed = false;
@@ -66,14 +72,22 @@ export class ConnectionTap {
     const xid = r.int();
     const opcode = r.int();
     if (r.failed) return this.close();
-    if (!isLogin(opcode)) {
-      return this.#writer.add(RecordKind.REQUEST, this.#number, buffer, start, end);
+    const namesUser = opcode === OpCode.whoAmI && this.#hasHiddenLogin;
+    if (opcode === OpCode.sasl || opcode === OpCode.getACL || namesUser) {
+      if (++this.#awaitedCount > AWAITED_COUNT_MAX) return this.close();
+      this.#awaited.getOrInsert(xid, []).push(opcode);
     }
-    if (opcode === OpCode.sasl && this.#saslXids.push(xid) > SASL_STEPS_MAX) return this.close();
+    if (!isLogin(opcode)) {
+      const decode = () =>
+        decodeRequest(opcode, buffer.subarray(start + REQUEST_HEADER_BYTES, end));
+      return this.#addMasked(RecordKind.REQUEST, buffer.subarray(start, end), decode);
+    }
+    const login = loginOf(opcode, r);
+    this.#hasHiddenLogin ||= login.id === null;
     const w = new JuteWriter(128);
     w.int(xid);
     w.int(opcode);
-    writeLogin(w, loginOf(opcode, r));
+    writeLogin(w, login);
     this.#writer.add(RecordKind.REQUEST, this.#number, w.toBytes());
   }
 
@@ -87,9 +101,26 @@ export class ConnectionTap {
       return this.#writer.add(RecordKind.SESSION, this.#number, w.toBytes());
     }
     if (end - start < REPLY_HEADER_BYTES) return this.close();
-    const saslIndex = this.#saslXids.indexOf(r.int());
-    if (saslIndex >= 0) this.#saslXids.splice(saslIndex, 1);
-    const recordedEnd = saslIndex >= 0 ? start + REPLY_HEADER_BYTES : end;
-    this.#writer.add(RecordKind.REPLY, this.#number, buffer, start, recordedEnd);
+    const opcode = this.#takeAwaited(r.int());
+    const bodyStart = start + REPLY_HEADER_BYTES;
+    if (opcode === undefined || opcode === OpCode.sasl) {
+      const recordedEnd = opcode === undefined ? end : bodyStart;
+      return this.#writer.add(RecordKind.REPLY, this.#number, buffer, start, recordedEnd);
+    }
+    const decode = () => decodeAnswer(opcode, { err: 0, body: buffer.subarray(bodyStart, end) });
+    this.#addMasked(RecordKind.REPLY, buffer.subarray(start, end), decode);
+  }
+
+  #takeAwaited(xid: number): number | undefined {
+    const opcodes = this.#awaited.get(xid);
+    if (opcodes === undefined) return undefined;
+    if (opcodes.length === 1) this.#awaited.delete(xid);
+    this.#awaitedCount--;
+    return opcodes.shift();
+  }
+
+  #addMasked(kind: number, frame: Uint8Array, decode: () => object): void {
+    const view = Buffer.from(frame.buffer, frame.byteOffset, frame.length);
+    this.#writer.add(kind, this.#number, withoutSecrets(view, decode));
   }
 }

@@ -12,7 +12,7 @@ import type { ApplyResult } from '../../ops/base/apply-result.ts';
 import { NodeKind, nodeKind } from '../../ops/base/owner.ts';
 import { CurrentRequest, type OpRequest } from '../../ops/base/request.ts';
 import { SUPER_SCHEME } from '../../ops/identity/auth.ts';
-import { decodeRequest, normalized, pathsOf } from './decoding.ts';
+import { decodeRequest, normalized, pathsOf } from '../recording/decoding.ts';
 import { EXPLANATIONS, explain, type ManualEntry } from './explanations.ts';
 import type { LoggedHistory, LoggedTxn } from './logged-history.ts';
 import type { DifferenceText, Results } from './results.ts';

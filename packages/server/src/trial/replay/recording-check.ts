@@ -10,9 +10,10 @@ import { hex } from '../../offline/archive/manifest.ts';
 import { CurrentRequest } from '../../ops/base/request.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import { RequestKind } from '../../ops/table.ts';
+import { AUTH_SCHEME, hasMaskedId, idsIn } from '../recording/acl-secrets.ts';
+import { decodeAnswer, decodeRequest, normalized, pathsOf } from '../recording/decoding.ts';
 import type { Answer, Closed, Exchange, Replied } from '../recording/exchanges.ts';
 import { isLogin } from '../recording/logins.ts';
-import { decodeAnswer, decodeRequest, normalized, pathsOf } from './decoding.ts';
 import { compareEvents } from './event-check.ts';
 import { EXPLANATIONS, explain } from './explanations.ts';
 import type { LogCheck } from './log-check.ts';
@@ -191,8 +192,11 @@ export class RecordingCheck {
     if (found !== null) {
       // An identity also determines what an ACL with the scheme `auth` stands for.
       const codes: readonly number[] = [ErrorCode.NOAUTH, ErrorCode.INVALIDACL];
-      const isOfAccess = codes.includes(refusalOf(found.zabra)) || this.#hasAuthAcl(exchange);
+      const decoded = decodeRequest(opcode, exchange.request.body);
+      const hasAuthAcl = idsIn(decoded).some(({ scheme }) => scheme === AUTH_SCHEME);
+      const isOfAccess = codes.includes(refusalOf(found.zabra)) || hasAuthAcl;
       if (opcode === OpCode.reconfig) reason = 'reconfig';
+      else if (hasMaskedId(decoded)) reason = 'masked';
       else if (MEMBER_ERRORS.includes(refusalOf(found.apache))) reason = 'timing';
       else if (isOfAccess && connection.mayLackIdentity(found.paths)) reason = 'identity';
     }
@@ -210,11 +214,6 @@ export class RecordingCheck {
     }
   }
 
-  #hasAuthAcl({ request: { opcode, body } }: Replied): boolean {
-    const isData = (_: string, value: unknown) => (value instanceof Uint8Array ? null : value);
-    return JSON.stringify(decodeRequest(opcode, body), isData).includes('"scheme":"auth"');
-  }
-
   #compareAnswers(exchange: Replied, connection: ReplayedConnection, own: Answer): void {
     const { request, answer } = exchange;
     const { opcode } = request;
@@ -223,6 +222,7 @@ export class RecordingCheck {
     const decoded = [answer, own].map((one) => withoutAddress(decodeAnswer(opcode, one)));
     const [apache, zabra] = decoded.map((value) => normalized(value));
     if (isDeepStrictEqual(apache, zabra)) return this.#results.onEqual('requests');
+    if (decoded.some((one) => hasMaskedId(one))) return this.#skip(exchange, 'masked');
     const isOfWatch = opcode === OpCode.checkWatches || opcode === OpCode.removeWatches;
     if (isOfWatch && !connection.hasExactWatches) return this.#skip(exchange, 'watches');
     const paths = pathsOf(opcode, request.body);

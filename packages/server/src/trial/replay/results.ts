@@ -28,6 +28,7 @@ export const SKIP_REASONS = {
   identity:
     'the answer depends on an address, a certificate or a login that the recording does not ' +
     'show. Name it with --identity',
+  masked: 'the recording has masked a digest ID, which may have held a password',
   timing: "Apache's answer depended on a timeout, on its load or on the member's role",
   config: 'each member writes /zookeeper/config itself, without a transaction',
   unanswered: 'the connection or the recording ended before the reply',

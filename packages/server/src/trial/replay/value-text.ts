@@ -6,8 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { errorName, printable, utf8Decode, zxidToHex } from '@zabra/protocol';
 import { counted } from '../../host/amount-text.ts';
-import { nodeHashes } from '../../io/hashes.ts';
-import { DIGEST_ALGORITHMS, digestIdentity } from '../../ops/identity/digest-provider.ts';
+import { isNamedByCredential } from '../recording/acl-secrets.ts';
 
 const ITEMS_MAX = 8;
 const TEXT_LENGTH_MAX = 300;
@@ -81,16 +80,12 @@ export class ValueText {
   }
 }
 
-/** A digest login without a colon has its whole credential for a name. Only its hash shows that. */
 function withoutSecret(text: string, key: string): string {
   if (key === 'user') return '(hidden)';
   if (key !== 'id' && key !== 'scheme') return text;
   const name = text.replace(SECRET, '');
   if (name === text) return text;
-  const isCredential = DIGEST_ALGORITHMS.some(
-    (algorithm) => digestIdentity(name, algorithm, nodeHashes) === text,
-  );
-  return isCredential ? '(hidden)' : `${name}:(hidden)`;
+  return isNamedByCredential(text) ? '(hidden)' : `${name}:(hidden)`;
 }
 
 function quoted(text: string): string {

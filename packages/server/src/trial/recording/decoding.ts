@@ -13,8 +13,8 @@ import {
   readStat,
   recordFields,
 } from '@zabra/protocol';
-import type { Answer } from '../recording/exchanges.ts';
-import { FRAME_BYTES_MAX } from '../recording/recording-format.ts';
+import type { Answer } from './exchanges.ts';
+import { FRAME_BYTES_MAX } from './recording-format.ts';
 
 export function decodeRequest(opcode: number, body: Uint8Array): object {
   return decode(opcode, body, 'request');
