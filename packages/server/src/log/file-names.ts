@@ -24,6 +24,8 @@ export const LOG_MARK = 'zabra.log-elsewhere';
 export const NEWEST_LOG_MARK = 'zabra.newest-log';
 /** Records that the other members found this history to have diverged; see `log-mark`. */
 export const DIVERGED_MARK = 'zabra.diverged';
+/** The history ID of a restored snapshot; see `restore-mark`. */
+export const RESTORE_MARK = 'zabra.restored';
 /** The secret from which session passwords are computed; see `secret-file`. */
 export const SECRET_FILE = 'zabra.session-secret';
 /** An empty file by which the operator ends a member's wait (ADR 62). */

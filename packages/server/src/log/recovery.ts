@@ -56,6 +56,7 @@ import {
   whyMixedUp,
   whyVoid,
 } from './survey.ts';
+import { readRestoredId } from './restore-mark.ts';
 import { EPOCH_UNSTATED, readWatermark, type WatermarkSlot } from './watermark.ts';
 
 /** The maximum number of snapshots to try, newest first, as in Apache. */
@@ -228,7 +229,8 @@ export class Recovery {
     const signature = readSignature(port.reader, segments, options.recordBytesMax);
     const reason = slot === null ? null : whyVoid(slot, signature, acceptedEpoch);
     this.#slot = reason === null ? slot : null;
-    watermark.adopt(this.#slot, Math.max(acceptedEpoch, current ?? 0));
+    const restoredId = readRestoredId(port.reader, this.#survey);
+    watermark.adopt(this.#slot, Math.max(acceptedEpoch, current ?? 0), restoredId);
     if (options.isEnsemble && slot !== null && reason !== null) {
       if (whyVoid(slot, signature, 0) === null) this.#committedZxid = slot.committedZxid;
       this.#isContinuedByOther =

@@ -171,14 +171,15 @@ export class Watermark {
 
   /**
    * Adopts the valid slot that recovery found; null if the file is missing or describes another
-   * log.
+   * log. A restored directory has no watermark yet, but a history ID.
    */
-  adopt(slot: WatermarkSlot | null, epochMax: number): void {
+  adopt(slot: WatermarkSlot | null, epochMax: number, restoredId = 0): void {
     const marked = readLogMark(this.#port.reader);
+    const origin = { ...NO_ORIGIN, id: restoredId };
     this.#isInForce = slot !== null;
     this.#sequence = Math.max(this.#sequence, slot?.sequence ?? 0, marked);
     this.#syncedSlot = slot?.slotIndex ?? 0;
-    this.#fields = { ...NO_FIELDS, acceptedEpochMax: epochMax, ...slot };
+    this.#fields = { ...NO_FIELDS, acceptedEpochMax: epochMax, origin, ...slot };
     this.#unwrittenSyncs = 0;
     this.#unsyncedWrites = 0;
     this.#durableSequence = 0;

@@ -4,15 +4,16 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { makeZxid as z } from '@zabra/protocol';
 import { type Evidence, whyForeign } from './foreign-history.ts';
-import { recoveredHistoryId } from './history-id.ts';
+import { recoveredHistoryId, restoredHistoryId } from './history-id.ts';
 
 const RECOVERED = recoveredHistoryId(1000, 1);
 const [A, B] = [Uint8Array.of(1, 2), Uint8Array.of(1, 3)];
 
+const RESTORED = restoredHistoryId(5);
 const VOTE = { kind: 'vote', ownId: 7, id: 7, since: z(2, 5), unwrittenZxid: null } as const;
 const NO_ID = { ...VOTE, id: 0 };
 const EPOCH = { kind: 'epoch', ownEpoch: 3, epoch: 3 } as const;
-const DIFF = { kind: 'DIFF', zxid: z(2, 5), ownPoint: A, point: A } as const;
+const DIFF = { kind: 'DIFF', zxid: z(2, 5), ownPoint: A, point: A, ownId: 7, id: 7 } as const;
 const TRUNC = {
   ...DIFF,
   kind: 'TRUNC',
@@ -43,6 +44,10 @@ const ROWS: readonly (readonly [name: string, evidence: Evidence, why: RegExp | 
   ['a later epoch', { ...EPOCH, epoch: 4 }, /epoch 4 is from another ensemble/],
   ['the same match point', DIFF, null],
   ['another match point', { ...DIFF, point: B }, /200000005 differs/],
+  ['another ID at the same match point', { ...DIFF, id: 8 }, null],
+  ['the same restore', { ...DIFF, ownId: RESTORED, id: RESTORED }, null],
+  ['another restore', { ...DIFF, ownId: RESTORED, id: RESTORED + 1 }, /another ID/],
+  ['no ID, after our restore', { ...DIFF, ownId: RESTORED, id: 0 }, null],
   ['no match point', { ...DIFF, point: null }, null],
   ['a match point that we cannot compare', { ...DIFF, ownPoint: null, point: B }, null],
   ['of uncommitted proposals', TRUNC, null],

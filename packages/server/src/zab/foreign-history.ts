@@ -8,7 +8,7 @@
  */
 
 import { epochOf, zxidToHex } from '@zabra/protocol';
-import { recoveryTimeMs } from './history-id.ts';
+import { isRestoredHistory, recoveryTimeMs } from './history-id.ts';
 
 /** The history IDs of this server and of the other one; 0 for an unknown ID. */
 interface Ids {
@@ -40,7 +40,7 @@ interface MatchPoints {
 }
 
 /** A leader continues our log. */
-interface DiffEvidence extends MatchPoints {
+interface DiffEvidence extends MatchPoints, Ids {
   readonly kind: 'DIFF';
 }
 
@@ -83,7 +83,7 @@ export function whyForeign(evidence: Evidence): string | null {
     case 'epoch':
       return byEpoch(evidence);
     case 'DIFF':
-      return byMatchPoints(evidence);
+      return byRestoredId(evidence) ?? byMatchPoints(evidence);
     case 'TRUNC':
       return byTruncation(evidence);
     case 'SNAP':
@@ -108,6 +108,11 @@ function byVote({ ownId, id, since, unwrittenZxid }: VoteEvidence): string | nul
 
 function byEpoch({ ownEpoch, epoch }: EpochEvidence): string | null {
   return epoch > ownEpoch ? `its history of epoch ${epoch} is from another ensemble` : null;
+}
+
+/** Different backups are restored at the same zxid, where there is no transaction to compare. */
+function byRestoredId({ ownId, id }: Ids): string | null {
+  return isRestoredHistory(ownId) && id !== 0 && id !== ownId ? OTHER_ID : null;
 }
 
 function byMatchPoints({ zxid, ownPoint, point }: MatchPoints): string | null {

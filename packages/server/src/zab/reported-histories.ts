@@ -62,6 +62,10 @@ export class ReportedHistories {
     return (this.#reported.get(sid)?.since ?? 0) > 0;
   }
 
+  idOf(sid: number): number {
+    return this.#reported.get(sid)?.id ?? 0;
+  }
+
   isKnown(sid: number): boolean {
     return this.#reported.has(sid);
   }

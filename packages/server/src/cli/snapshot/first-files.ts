@@ -5,6 +5,7 @@
  * - A leftover transaction log with higher zxids would be replayed on top of the restored data.
  */
 
+import { hash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { makeZxid } from '@zabra/protocol';
@@ -16,12 +17,15 @@ import { replaceFiles } from '../../host/server-files.ts';
 import {
   ACCEPTED_EPOCH_FILE,
   CURRENT_EPOCH_FILE,
+  RESTORE_MARK,
   SECRET_FILE,
   snapshotName,
 } from '../../log/file-names.ts';
+import { encodeRestoreMark } from '../../log/restore-mark.ts';
 import { writeSnapshot } from '../../offline/backup/snapshot-output.ts';
 import { historyAt, isConfiguration, type StoredState } from '../../offline/stored-history.ts';
 import { endSessions } from '../../ops/end-sessions.ts';
+import { restoredHistoryId } from '../../zab/history-id.ts';
 import { secretOfSessions } from './kept-sessions.ts';
 import { claimEpoch } from './restore-epoch.ts';
 import { outwaitSessions } from './session-wait.ts';
@@ -52,10 +56,12 @@ export async function restoreFiles(
     const epoch = claimEpoch(question, print);
     const zxid = makeZxid(epoch, 0);
     if (flags.wait && flags.keepSessions !== true) await outwaitSessions(state, to, print);
+    const historyId = historyIdOf([state.digest(), epoch, flags.keepSessions === true]);
     const ended = flags.keepSessions === true ? 0 : endSessions(state, zxid);
     state.lastProcessedZxid = zxid;
     const at = (name: string): string => path.join(directories.snap, name);
     if (secret !== null) fs.writeFileSync(at(SECRET_FILE), secret, { mode: 0o640, flush: true });
+    fs.writeFileSync(at(RESTORE_MARK), encodeRestoreMark(zxid, historyId), { flush: true });
     await writeSnapshot(at(snapshotName(zxid)), state);
     const epochs = { [at(ACCEPTED_EPOCH_FILE)]: `${epoch}`, [at(CURRENT_EPOCH_FILE)]: `${epoch}` };
     replaceFiles(epochs, { flush: true });
@@ -67,6 +73,11 @@ export async function restoreFiles(
     await lock.release();
     giveToOwner(directories);
   }
+}
+
+/** `inputs` is all that determines the restored data. */
+function historyIdOf(inputs: readonly unknown[]): number {
+  return restoredHistoryId(hash('sha256', JSON.stringify(inputs), 'buffer').readUIntBE(0, 6));
 }
 
 function emptyDirectories(to: string): DataDirectories {

@@ -139,7 +139,8 @@ export class Campaign implements ElectionHost, MeshHost, PreVoteHost {
   /** Why this server waits although a quorum is connected, and what to do; or null. */
   get whyWaiting(): string | null {
     if (this.#parts.server.state.agreement.isUndecided) return undecidedText(this.sid);
-    return this.#election.looking ? this.#emptyVoters.whyWaiting : null;
+    if (!this.#election.looking) return null;
+    return this.#emptyVoters.whyWaiting ?? this.#foreignCandidates.whyRefusing;
   }
 
   get awaitsData(): boolean {

@@ -4,6 +4,7 @@
  */
 
 import { ServerState, SID_NONE } from '@zabra/protocol';
+import { isRestoredHistory } from '../../zab/history-id.ts';
 import type { ReportedHistories, ReportedHistory } from '../../zab/reported-histories.ts';
 import { isVoterOfAny } from '../../zab/quorum-verifier.ts';
 import type { Vote } from '../../zab/vote.ts';
@@ -12,6 +13,9 @@ import type { MemberContext } from './member-context.ts';
 const FIRST_REMINDER_MS = 5000;
 const REMINDER_MS = 30_000;
 const REMEDY = 'See "Lost volumes" in docs/guides/recovery.md';
+const VOLUME_REMEDY = 'Start the members that are down, or erase the volume that is wrong';
+const RESTORE_REMEDY =
+  'Start the members that are down, or restore all from one backup, with the same --at and --epoch';
 
 interface Electing {
   readonly sid: number;
@@ -29,6 +33,7 @@ export class ForeignCandidates {
   readonly #campaign: Electing;
   /** The last candidate that was refused in this election; SID_NONE for none. */
   #refusedSid: number = SID_NONE;
+  #stuckAtMs = 0;
   #remindAtMs = 0;
 
   constructor(parts: MemberContext, campaign: Electing) {
@@ -38,7 +43,19 @@ export class ForeignCandidates {
 
   onLooking(): void {
     this.#refusedSid = SID_NONE;
-    this.#remindAtMs = this.#parts.server.nowMs() + FIRST_REMINDER_MS;
+    this.#stuckAtMs = this.#parts.server.nowMs() + FIRST_REMINDER_MS;
+    this.#remindAtMs = this.#stuckAtMs;
+  }
+
+  /** During an election that is not just slow, why a candidate is refused; or null. */
+  get whyRefusing(): string | null {
+    if (this.#refusedSid === SID_NONE || this.#parts.server.nowMs() < this.#stuckAtMs) return null;
+    const { histories, ownHistory } = this.#campaign;
+    const ids = [ownHistory.id, histories.idOf(this.#refusedSid)];
+    const why = `server ${this.#refusedSid} has different data`;
+    return ids.some((id) => isRestoredHistory(id))
+      ? `${why}, because the members were not restored alike. ${RESTORE_REMEDY}`
+      : `${why}, as from a replaced volume. ${VOLUME_REMEDY}. ${REMEDY}`;
   }
 
   /**
@@ -77,9 +94,7 @@ export class ForeignCandidates {
     const { awaitsData, ownHistory, whyWaiting } = this.#campaign;
     this.#remindAtMs = server.nowMs() + REMINDER_MS;
     if (this.#refusedSid !== SID_NONE) {
-      const why = `server ${this.#refusedSid} has different data, as from a replaced volume`;
-      const what = 'Start the members that are down, or erase the volume that is wrong';
-      server.log('error', 'QuorumPeer', `Cannot elect a leader: ${why}. ${what}. ${REMEDY}`);
+      server.log('error', 'QuorumPeer', `Cannot elect a leader: ${this.whyRefusing}`);
     } else if (awaitsData && ownHistory.since <= 0 && whyWaiting === null) {
       const why = `this server has no data, but server ${withData.join(', ')} has`;
       const what = 'Restore that data on the voters, or erase it. An observer can also be stopped';

@@ -430,7 +430,8 @@ export class Learner {
       ownPoint: matchPointIn(committedLog, zxid),
       point: matchPointOf(packet),
     };
-    if (packet.type !== PacketType.TRUNC) return { kind: 'DIFF', ...points };
+    if (packet.type !== PacketType.TRUNC)
+      return { kind: 'DIFF', ...points, ownId, id: this.#historyId };
     const log = { ownId, committedZxid, lastLoggedZxid, mayHaveRunStandalone };
     return { kind: 'TRUNC', ...points, ...log, writtenSince: resync.writtenSince };
   }
