@@ -64,6 +64,22 @@ describe('zabra proxy and its members', { concurrency: 1 }, () => {
     });
   });
 
+  it('follows one reconfiguration that changes all client ports', async () => {
+    await ChangingEnsemble.run(Array(3).fill('zabra'), async (ensemble) => {
+      await MemberChanges.start(ensemble);
+      await using proxy = await ProxyProcess.start(ensemble.connectString(1, 2, 3));
+      await proxy.waitForMembers(3);
+      await using zk = await connect(proxy.connectString, { auth: [SUPER] });
+      const sids = [1, 2, 3];
+      await zk.reconfig({ joining: sids.map((sid) => ensemble.line(sid, { movesClients: true })) });
+      await waitFor('the new ports', DEADLINE_MS, () => {
+        return sids.every((sid) => proxy.log.includes(`:${ensemble.port(sid, 'otherClient')}`));
+      });
+      await using late = await connect(proxy.connectString);
+      await Promise.all([zk, late].map((one) => one.sync('/')));
+    });
+  });
+
   it('is named by status, and hides the member list only from clients that follow it', async () => {
     await TestEnsemble.run(THREE, async (ensemble) => {
       await ensemble.start();

@@ -7,6 +7,7 @@ import * as fc from 'fast-check';
 import { Control } from '../peer/api/proxy-frames.ts';
 import { type Dial, takeOutput } from '../peer/api/ready.ts';
 import { decodeRoster, encodeRoster, MemberRole, MemberState } from '../peer/api/roster.ts';
+import { recoveredHistoryId, restoredHistoryId } from '../zab/history-id.ts';
 import { control, hostOf, PORT, ProxyBench, rosterOf } from './proxy-bench.test-kit.ts';
 
 const HOSTS = ['a', 'b', 'c'];
@@ -49,7 +50,7 @@ it('does not follow a stale seed into another ensemble, but follows a restore', 
   bench.fates.set('x', rosterOf(2, ['a', 'x'], { historyId: 8 }));
   bench.run(2000);
   assert.deepEqual(bench.hostsOf(4), ['b', 'b', 'c', 'c']);
-  assert.match(bench.log.join('\n'), /Not using a:2181: it belongs to another ensemble/);
+  assert.match(bench.log.join('\n'), /Not using a:2181: it has other data than the ensemble/);
   for (const [at, host] of HOSTS.entries()) {
     bench.fates.set(host, rosterOf(at + 1, HOSTS, { historyId: 9 }));
   }
@@ -94,24 +95,99 @@ it('does not turn to an ensemble that appears at one of three seeds during an ou
 
 it('takes the ensemble of most seeds, even if another one has answered first', () => {
   const bench = new ProxyBench(HOSTS);
-  serve(bench, ['a'], 8);
+  const others = ['a', 'x', 'y'];
+  for (const [at, host] of others.entries()) {
+    bench.fates.set(host, rosterOf(at + 1, others, { historyId: 8 }));
+  }
   bench.run(1000);
+  const { client } = bench.open();
   serve(bench, ['b', 'c'], 7);
   bench.run(3000);
+  assert.equal(client.closeAfterFlush, true);
   assert.deepEqual(bench.hostsOf(2), ['b', 'c']);
   assert.match(bench.log.join('\n'), /Following the ensemble at c:2181/);
+  bench.fates.set('b', 'refuses').set('c', 'refuses');
+  bench.run(6000);
+  assert.equal(bench.log.filter((line) => line.includes('Following')).length, 1);
 });
 
-for (const [what, historyId, hosts] of [
-  ['follows a recovery', 2 ** 52 + 9, ['b', 'c']],
-  ['follows no unrelated ensemble', 9, ['a', 'a']],
+for (const [what, historyId] of [
+  ['an ensemble', 8],
+  ['a restored ensemble', restoredHistoryId(8)],
 ] as const) {
-  it(`${what} at the listed places once the seed is gone`, () => {
+  it(`does not turn to ${what} at its only seed, and refuses connections instead`, () => {
     const bench = benchOf(['a']);
     bench.run(100);
     bench.fates.clear();
     bench.run(1000);
-    serve(bench, ['b', 'c'], historyId);
+    serve(bench, ['a'], historyId);
+    bench.run(3000);
+    bench.hostsOf(1);
+    for (let turn = 0; turn < 30; turn++) {
+      bench.run(100);
+      assert.equal(bench.isListening, false);
+    }
+    assert.doesNotMatch(bench.log.join('\n'), /Following/);
+    serve(bench, ['b', 'c'], 7);
+    bench.run(3000);
+    assert.deepEqual(bench.hostsOf(2), ['b', 'c']);
+  });
+}
+
+it('closes a connection that reached a seed before that showed other data', () => {
+  const bench = benchOf(['a']);
+  bench.run(100);
+  bench.fates.clear();
+  bench.run(1000);
+  serve(bench, ['a'], 8);
+  const { client, link } = bench.open();
+  assert.deepEqual([hostOf(link), client.closeAfterFlush], ['a', false]);
+  bench.run(3000);
+  assert.equal(client.closeAfterFlush, true);
+});
+
+it('stays with its running ensemble when all seeds have gone to another one', () => {
+  const all = [...HOSTS, 'd'];
+  const bench = benchOf(HOSTS, all);
+  bench.run(100);
+  serve(bench, HOSTS, 8);
+  bench.run(3000);
+  assert.deepEqual(bench.hostsOf(2), ['d', 'd']);
+});
+
+it('follows a standalone server to new data, as a direct connection does', () => {
+  const bench = benchOf(['a'], []);
+  for (const historyId of [7, 8]) {
+    bench.fates.set('a', rosterOf(1, [], { historyId }));
+    bench.run(3000);
+    assert.deepEqual(bench.hostsOf(1), ['a']);
+  }
+});
+
+it('finds the members of an ensemble without a history ID, and closes nothing when it gets one', () => {
+  const bench = new ProxyBench(['a']);
+  serve(bench, HOSTS, 0);
+  bench.run(1000);
+  assert.deepEqual(bench.hostsOf(3), HOSTS);
+  const { client } = bench.open();
+  serve(bench, HOSTS, 7);
+  bench.run(3000);
+  assert.equal(client.closeAfterFlush, false);
+  assert.equal(bench.proxy.status().servingCount, 3);
+});
+
+for (const [what, historyId, serving, hosts] of [
+  ['follows a recovery on one voter', recoveredHistoryId(Date.UTC(2026), 2), ['b'], ['b', 'b']],
+  ['follows a restore on most voters', restoredHistoryId(9), ['b', 'c'], ['b', 'c']],
+  ['follows no restore on one voter', restoredHistoryId(9), ['b'], ['a', 'a']],
+  ['follows no other ensemble at one voter', 9, ['b'], ['a', 'a']],
+] as const) {
+  it(`${what} once the seed is gone`, () => {
+    const bench = benchOf(['a']);
+    bench.run(100);
+    bench.fates.clear();
+    bench.run(1000);
+    serve(bench, serving, historyId);
     bench.run(3000);
     assert.deepEqual(bench.hostsOf(2), hosts);
   });
@@ -120,7 +196,7 @@ for (const [what, historyId, hosts] of [
 it('dials the address that the members see while the name is stale, and verifies the name', () => {
   const bench = benchOf(HOSTS);
   bench.run(100);
-  const listings = [{ sid: 3, host: 'c', port: PORT, address: '10.0.0.9' }];
+  const listings = [{ sid: 3, role: MemberRole.VOTER, host: 'c', port: PORT, address: '10.0.0.9' }];
   bench.fates.set('c', 'drops').set('10.0.0.9', rosterOf(3, HOSTS));
   bench.fates.set('a', rosterOf(1, HOSTS, { listings }));
   bench.run(6000);
@@ -184,7 +260,7 @@ it('sends each four-letter word to the members in turn', () => {
 it('decodes every roster that a member encodes, and no part of one', async () => {
   const sid = fc.integer();
   const port = fc.integer({ min: 1, max: 65_535 });
-  const listing = fc.record({ sid, host: fc.domain(), port, address: fc.ipV4() });
+  const listing = fc.record({ sid, role: fc.nat(9), host: fc.domain(), port, address: fc.ipV4() });
   const fields = { historyId: fc.maxSafeNat(), sid, state: fc.nat(9), role: fc.nat(9) };
   const roster = fc.record({ ...fields, listings: fc.array(listing) });
   const property = fc.property(roster, fc.nat(), (one, cut) => {

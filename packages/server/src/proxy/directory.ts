@@ -17,7 +17,8 @@ const LOOKUP_EVERY_MS = 5000;
 const LISTING_COUNT_MAX = 256;
 const RANK_MAX = 2 ** 30;
 const FOREIGN =
-  'it belongs to another ensemble. If that is the right one, restart the proxy with its members';
+  'it has other data than the ensemble. The proxy follows a restore once most voters serve it. ' +
+  'To use another ensemble, restart the proxy with its members';
 
 export class Directory {
   /** The seeds come first. */
@@ -30,10 +31,17 @@ export class Directory {
   readonly #addresses = new Map<string, readonly string[]>();
   readonly #members = new Map<number, Member>();
   readonly #identity = new EnsembleIdentity();
+  /** Its server has other data than the ensemble. */
+  readonly #onForeign: (route: Route) => void;
   #listings: readonly Listing[] = [];
   #lookUpAtMs = 0;
 
-  constructor(context: ProxyContext, seeds: readonly HostPort[]) {
+  constructor(
+    context: ProxyContext,
+    seeds: readonly HostPort[],
+    onForeign: (route: Route) => void,
+  ) {
+    this.#onForeign = onForeign;
     this.#context = context;
     this.#seeds = seeds;
     this.#rebuild();
@@ -59,9 +67,9 @@ export class Directory {
 
   /** Whether a client may be sent there. */
   trusts({ isSeed, roster }: Route): boolean {
-    if (roster === null || roster.historyId === 0) return isSeed;
     const { historyId } = this.#identity;
-    return roster.historyId === historyId || (isSeed && historyId === 0);
+    if (roster?.historyId === historyId) return true;
+    return isSeed && (roster === null || roster.historyId === 0 || historyId === 0);
   }
 
   /** The linked route by which a member is reached, or undefined. */
@@ -101,12 +109,13 @@ export class Directory {
     }
     const isNews = JSON.stringify(roster) !== JSON.stringify(route.roster);
     route.accept(roster);
-    this.#identify(route, roster);
+    this.#identify(route);
     const context = this.#context;
     if (!this.trusts(route)) {
       // The members of a running ensemble finish a restore one after another.
-      const isSettled = roster.historyId !== 0 && roster.state === MemberState.SERVING;
-      if (isSettled && !route.isProven) context.note(route, `Not using ${route.name}: ${FOREIGN}`);
+      if (roster.state !== MemberState.SERVING || route.isProven || !isNews) return;
+      context.note(route, `Not using ${route.name}: ${FOREIGN}`);
+      this.#onForeign(route);
       return;
     }
     context.isCutOff = false;
@@ -123,11 +132,15 @@ export class Directory {
     this.tick();
   };
 
-  #identify(route: Route, roster: Roster): void {
+  #identify(route: Route): void {
     const { historyId } = this.#identity;
-    this.#identity.onRoster(route, roster, this.routes);
+    this.#identity.onRoster(route, this.routes, this.#listings);
     if (historyId === 0 || historyId === this.#identity.historyId) return;
     this.#listings = [];
+    for (const one of this.routes.filter((other) => !this.trusts(other))) {
+      one.isProven = false;
+      this.#onForeign(one);
+    }
     const what = 'Following the ensemble at';
     this.#context.log('warn', `${what} ${route.name}, which has other data than the previous one`);
   }

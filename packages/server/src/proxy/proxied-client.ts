@@ -80,8 +80,12 @@ export class ProxiedClient implements SocketOwner {
 
   #greet(routes: Route[], request: Uint8Array, isHandshake: boolean): void {
     const onOver = (greeted: Greeted | null): void => this.#onGreeted(greeted);
-    if (routes.length === 0) onOver(null);
-    else this.#greeting = new Greeting(this.#context, routes, { request, isHandshake }, onOver);
+    if (routes.length > 0) {
+      this.#greeting = new Greeting(this.#context, routes, { request, isHandshake }, onOver);
+      return;
+    }
+    this.#context.isCutOff = true;
+    onOver(null);
   }
 
   #onGreeted(greeted: Greeted | null): void {

@@ -22,7 +22,9 @@ export function rosterOf(
   hosts: readonly string[],
   more: Partial<Roster> = {},
 ): Roster {
-  const listings = hosts.map((host, at) => ({ sid: at + 1, host, port: PORT, address: '' }));
+  const listings = hosts.map((host, at) => {
+    return { sid: at + 1, role: MemberRole.VOTER, host, port: PORT, address: '' };
+  });
   return {
     historyId: 7,
     sid,

@@ -14,6 +14,7 @@ import { ProxiedClient } from './proxied-client.ts';
 import { ProxyContext, type ProxyCounts } from './proxy-context.ts';
 import type { ProxyLimits } from './proxy-memory.ts';
 import type { ProxyParts } from './proxy-parts.ts';
+import type { Route } from './route.ts';
 
 /** Timers that are not urgent are checked this often. */
 const SWEEP_MS = 250;
@@ -64,7 +65,7 @@ export class ZooKeeperProxy implements Machine {
     this.#config = config;
     this.#port = config.listen.port;
     const context = new ProxyContext(config, new Prng(seed));
-    const directory = new Directory(context, config.seeds);
+    const directory = new Directory(context, config.seeds, (route) => this.#abandon(route));
     this.#context = context;
     this.#parts = { context, directory, chooser: new Chooser(directory) };
     this.ready = context.ready;
@@ -204,6 +205,12 @@ export class ZooKeeperProxy implements Machine {
       const { member } = client.tunnel.link;
       if (!stranded.has(member)) stranded.set(member, !chooser.hasAlternativeTo(member));
       client.tunnel.sweep(stranded.get(member) === true);
+    }
+  }
+
+  #abandon(route: Route): void {
+    for (const { tunnel } of this.#clients.values()) {
+      if (tunnel?.link.route === route) tunnel.abandon();
     }
   }
 

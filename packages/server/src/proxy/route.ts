@@ -82,7 +82,8 @@ export class Route implements LinkListener {
     const context = this.#context;
     const elapsedMs = context.nowMs - this.#sinceMs;
     if (this.#link !== null) {
-      if (this.isSeed && this.#link.socket.isDialed) context.isCutOff = false;
+      const mayBeMute = this.isSeed && this.roster === null && this.#link.socket.isDialed;
+      if (mayBeMute) context.isCutOff = false;
       if (elapsedMs > (this.roster === null ? ANSWER_MS_MAX : SILENT_MS_MAX)) this.#lose('down');
     } else if (elapsedMs >= (context.isCutOff ? WAITS.down[0] : this.#waitMs)) {
       this.#sinceMs = context.nowMs;

@@ -267,6 +267,13 @@ export class Tunnel implements SocketOwner, LinkListener, MoveOwner {
     this.link.socket.abort();
   }
 
+  abandon(): void {
+    if (this.isClosed) return;
+    this.#context.counts.disconnections++;
+    this.#context.tally('Closed #: their server has other data than the ensemble');
+    this.#close();
+  }
+
   #sendControls(): void {
     if (this.#move?.holdsRequests !== true) this.#forwardHeld(this.#requests.bytesToBoundary);
     if (!this.#requests.isAtBoundary) return;

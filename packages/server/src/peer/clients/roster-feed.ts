@@ -50,8 +50,12 @@ export class RosterFeed {
     this.#watchers.delete(connection);
   }
 
-  /** A proxy takes its open connection for proof that the port still accepts others. */
+  /**
+   * A proxy takes its open connection for proof that the port still accepts others. It first gets
+   * the new ports, because the other members may close theirs too.
+   */
   onPortMoved(): void {
+    this.#send(false);
     for (const watcher of this.#watchers.keys()) watcher.close('maintenance');
   }
 
@@ -69,6 +73,10 @@ export class RosterFeed {
       this.#beatAtMs = nowMs + ROSTER_EVERY_MS;
       this.#readerHosts = null;
     }
+    this.#send(isBeat);
+  }
+
+  #send(isBeat: boolean): void {
     const rosters: (Uint8Array | undefined)[] = [];
     for (const [watcher, last] of this.#watchers) {
       if (watcher.state !== 'watching' || watcher.outputBytes > 0) continue;

@@ -44,6 +44,7 @@ export class MemberListings implements RosterSource {
     const isShared = host === undefined || isSameHost(host, quorumHost);
     const address = isShared ? (this.#mesh.hostOf(member.sid) ?? '') : '';
     const name = host ?? (isEveryHost(quorumHost) ? address : quorumHost);
-    return { sid: member.sid, host: name, port, address };
+    const role = member.role === 'observer' ? MemberRole.OBSERVER : MemberRole.VOTER;
+    return { sid: member.sid, role, host: name, port, address };
   }
 }
