@@ -1,9 +1,10 @@
 /** Keeps the manual's tables about overload equal to the code. */
 
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { JUTE_MAXBUFFER_DEFAULT } from '@zabra/protocol';
 import { type Caps, capsOf } from '#server/peer/overload/budget.js';
-import { RESERVE_LEFT } from '#server/peer/overload/disk-policy.js';
+import { levelAfter, RESERVE_LEFT, reserveOf } from '#server/peer/overload/disk-policy.js';
 import { Level, PRESSURE, type Row } from '#server/peer/overload/pressure.js';
 import { expectTable } from './generated-table.ts';
 
@@ -49,22 +50,48 @@ test('limits.md prints what is refused for memory', () => {
   expectTable('docs/reference/limits.md', 'pressure', [...head, ...rows].join('\n'));
 });
 
+/** The worked example of limits.md, with this much free space. */
+function exampleDisk(freeBytes: number) {
+  const space = { freeBytes, sizeBytes: 10 * 1024 * MIB };
+  return {
+    log: space,
+    snap: space,
+    isShared: true,
+    snapshotBytes: 300 * MIB,
+    deletionBytes: 100 * MIB,
+    hasAutopurge: true,
+    purgingBytes: 0,
+    storedBytes: Number.POSITIVE_INFINITY,
+  };
+}
+
 test('limits.md prints the disk policy', () => {
-  const reserve = (part: number): string =>
-    part < 1 ? `*R*/${1 / part}` : `${part === 1 ? '' : `${part} `}*R*`;
-  const refused = (...levels: number[]): string =>
-    requestsAt(({ disk = 0 }) => levels.includes(disk))
-      .map(([request]) => request)
-      .join('; ');
-  const { ample, growth, smallUpdate, lock, log } = RESERVE_LEFT;
+  const { log, snapshotBytes, deletionBytes } = exampleDisk(0);
+  const term = (factor: number, name: string): string[] => {
+    if (factor === 0) return [];
+    return [
+      factor < 1 ? `*${name}*/${1 / factor}` : `${factor === 1 ? '' : `${factor} `}*${name}*`,
+    ];
+  };
+  /** The first of `levels` begins below s S + d D + r R. */
+  const row = (s: number, d: number, r: number, ...levels: [number, ...number[]]): string => {
+    const bytes = s * snapshotBytes + d * deletionBytes + r * reserveOf(log);
+    assert.ok(levelAfter(exampleDisk(bytes), 0) < levels[0]);
+    assert.ok(levels.includes(levelAfter(exampleDisk(bytes - 1), 0)));
+    const formula = [...term(s, 'S'), ...term(d, 'D'), ...term(r, 'R')].join(' + ');
+    const state = levels[0] === Level.LOW ? 'low' : 'full';
+    const refused = requestsAt(({ disk = 0 }) => levels.includes(disk)).map(([request]) => request);
+    const example = `${(bytes / MIB).toLocaleString('en')} MiB`;
+    return `| ${formula} | ${example} | ${state} | ${refused.join('; ') || 'nothing'} |`;
+  };
   const table = [
-    '| free space below | state | what is refused from there on |',
-    '| --- | --- | --- |',
-    `| 2 *S* + *D* + ${reserve(ample)} | low | nothing |`,
-    `| *S* + *D* + ${reserve(growth)} | full | ${refused(Level.FULL, Level.TIGHT)} |`,
-    `| *S* + *D* + ${reserve(smallUpdate)} | full | ${refused(Level.SCARCE)} |`,
-    `| *D* + ${reserve(lock)} | full | ${refused(Level.CRITICAL)} |`,
-    `| ${reserve(log)} | full | ${refused(Level.SPENT)} |`,
+    '| free space below | example | state | what is refused from there on |',
+    '| --- | ---: | --- | --- |',
+    row(2, 1, RESERVE_LEFT.ample, Level.LOW),
+    row(1, 1, RESERVE_LEFT.growth, Level.FULL, Level.TIGHT),
+    row(1, 1, RESERVE_LEFT.smallUpdate, Level.SCARCE),
+    row(0, 1, RESERVE_LEFT.lock, Level.CRITICAL),
+    row(0, 0, RESERVE_LEFT.log, Level.SPENT),
   ];
   expectTable('docs/reference/limits.md', 'disk', table.join('\n'));
 });
