@@ -1,6 +1,6 @@
 /**
- * Runs the scarcity simulation for one seed, and checks the six guarantees of
- * docs/reference/limits.md. Clients flood, stall and hoard beside well-behaved ones. Then an
+ * Runs the scarcity simulation for one seed, and checks guarantees 7 to 12 of
+ * docs/reference/guarantees.md. Clients flood, stall and hoard beside well-behaved ones. Then an
  * operator restarts a member and deletes the data. The checkers of the general simulation also run.
  */
 

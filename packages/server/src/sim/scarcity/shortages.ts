@@ -1,5 +1,5 @@
 /**
- * Checks the sixth guarantee of docs/reference/limits.md: a write is refused only within a second
+ * Checks guarantee 12 of docs/reference/guarantees.md: a write is refused only within a second
  * of a real shortage. The shortages are computed from the disks and the trees themselves, by the
  * table in the manual, and not from the servers' levels or reports.
  */

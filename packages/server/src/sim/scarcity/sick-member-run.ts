@@ -1,5 +1,5 @@
 /**
- * Checks the guarantee of docs/reference/limits.md that a healthy quorum is enough. Clients of the
+ * Checks guarantee 11 of docs/reference/guarantees.md: a healthy quorum is enough. Clients of the
  * healthy members write heavily while one other member is sick. They must see no error, no
  * disconnection and no long stall, and the sick member must catch up once it has healed. The
  * checkers of the general simulation also run.

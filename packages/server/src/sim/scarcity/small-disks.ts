@@ -1,7 +1,7 @@
 /**
  * A scarcity run without floods: steady updates pass through small disks, so that purges follow
  * each other, and another program may fill the disk of one member. Members also restart. None of
- * this may cause a refusal, or disturb the clients of the other members (guarantees 5 and 6).
+ * this may cause a refusal, or disturb the clients of the other members (guarantees 11 and 12).
  */
 
 import { ErrorCode, errorName, type Prng } from '@zabra/protocol';
