@@ -125,7 +125,7 @@ describe('restores', { concurrency: 1 }, () => {
     });
   });
 
-  it('on a quorum survive a restart, are followed by a proxy, and reach the last member', async () => {
+  it('on a quorum survive a restart, and reach a proxy and the last member', async () => {
     await withBackups(async ({ one, two, three, early }) => {
       await using proxy = await ProxyProcess.start(addressOf(one));
       await proxy.waitForMembers(3);

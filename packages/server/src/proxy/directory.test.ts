@@ -7,10 +7,12 @@ import * as fc from 'fast-check';
 import { Control } from '../peer/api/proxy-frames.ts';
 import { type Dial, takeOutput } from '../peer/api/ready.ts';
 import { decodeRoster, encodeRoster, MemberRole, MemberState } from '../peer/api/roster.ts';
-import { recoveredHistoryId, restoredHistoryId } from '../zab/history-id.ts';
 import { control, hostOf, PORT, ProxyBench, rosterOf } from './proxy-bench.test-kit.ts';
 
 const HOSTS = ['a', 'b', 'c'];
+/** The IDs of histories that began with `snapshot restore` and with `zabra recover`. */
+const RESTORED = 2 ** 52 + 9;
+const RECOVERED = 2 ** 52 + 256 * Date.UTC(2026);
 
 function benchOf(seeds: readonly string[], hosts = HOSTS): ProxyBench {
   const bench = new ProxyBench(seeds);
@@ -113,7 +115,7 @@ it('takes the ensemble of most seeds, even if another one has answered first', (
 
 for (const [what, historyId] of [
   ['an ensemble', 8],
-  ['a restored ensemble', restoredHistoryId(8)],
+  ['a restored ensemble', RESTORED],
 ] as const) {
   it(`does not turn to ${what} at its only seed, and refuses connections instead`, () => {
     const bench = benchOf(['a']);
@@ -164,7 +166,7 @@ it('follows a standalone server to new data, as a direct connection does', () =>
   }
 });
 
-it('finds the members of an ensemble without a history ID, and closes nothing when it gets one', () => {
+it('finds the members of an ensemble without a history ID, and closes nothing once it has', () => {
   const bench = new ProxyBench(['a']);
   serve(bench, HOSTS, 0);
   bench.run(1000);
@@ -177,9 +179,9 @@ it('finds the members of an ensemble without a history ID, and closes nothing wh
 });
 
 for (const [what, historyId, serving, hosts] of [
-  ['follows a recovery on one voter', recoveredHistoryId(Date.UTC(2026), 2), ['b'], ['b', 'b']],
-  ['follows a restore on most voters', restoredHistoryId(9), ['b', 'c'], ['b', 'c']],
-  ['follows no restore on one voter', restoredHistoryId(9), ['b'], ['a', 'a']],
+  ['follows a recovery on one voter', RECOVERED, ['b'], ['b', 'b']],
+  ['follows a restore on most voters', RESTORED, ['b', 'c'], ['b', 'c']],
+  ['follows no restore on one voter', RESTORED, ['b'], ['a', 'a']],
   ['follows no other ensemble at one voter', 9, ['b'], ['a', 'a']],
 ] as const) {
   it(`${what} once the seed is gone`, () => {

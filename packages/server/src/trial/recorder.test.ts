@@ -6,8 +6,6 @@ import { test } from 'node:test';
 import * as wire from '@zabra/protocol';
 import { JuteReader, JuteWriter, OpCode, utf8Encode } from '@zabra/protocol';
 import * as fc from 'fast-check';
-import { nodeHashes } from '../io/hashes.ts';
-import { digestIdentity } from '../ops/identity/digest-provider.ts';
 import type { Machine } from '../peer/api/machine.ts';
 import { type Output, Ready, takeOutput } from '../peer/api/ready.ts';
 import { decodeAnswer, decodeRequest } from './recording/decoding.ts';
@@ -124,16 +122,18 @@ test('the records have the identities but no secret, however the bytes are split
   await fc.assert(property, RUNS);
 });
 
-const digestOf = (text: string): string => digestIdentity(text, 'sha256', nodeHashes);
+/** The SHA-256 identities of SECRET without a name, and of alice with it. */
+const NAMELESS = `${SECRET}:GnzHwZNCJtjqEB8Dxdn3jm/a0eXBlzlDmFrtJLJRUow=`;
+const ALICE = 'alice:yZQTk/VKA0TP0l7T/GeAlwyvUGpTs/8MdO0zlcctWD0=';
 const aclOf = (scheme: string, id: string): wire.Acl[] => [{ perms: 31, scheme, id }];
 
 for (const [what, acl, isKept] of [
   ['a password after auth', aclOf('auth', `alice:${SECRET}`), false],
   ['a password in place of a hash', aclOf('digest', `alice:${SECRET}`), false],
   ['a password in place of an ID', aclOf('digest', SECRET), false],
-  ['a credential as a name', aclOf('digest', digestOf(SECRET)), false],
+  ['a credential as a name', aclOf('digest', NAMELESS), false],
   ['a credential as a name, without its hash', aclOf('digest', `${SECRET}:x`), false],
-  ['a name and a hash', aclOf('digest', digestOf(`alice:${SECRET}`)), true],
+  ['a name and a hash', aclOf('digest', ALICE), true],
   ['a SASL user', aclOf('sasl', 'author'), true],
 ] as const) {
   test(`an ACL with ${what} is ${isKept ? 'recorded as it is' : 'masked'}`, () => {

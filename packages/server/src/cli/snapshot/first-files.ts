@@ -5,7 +5,6 @@
  * - A leftover transaction log with higher zxids would be replayed on top of the restored data.
  */
 
-import { hash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { makeZxid } from '@zabra/protocol';
@@ -13,21 +12,13 @@ import { type DataDirectories, giveToOwner, hasHistory } from '../../config/data
 import { makeDurably, syncPath } from '../../config/make-directory.ts';
 import { counted } from '../../host/amount-text.ts';
 import { lockData } from '../../host/data-lock.ts';
-import { replaceFiles } from '../../host/server-files.ts';
-import {
-  ACCEPTED_EPOCH_FILE,
-  CURRENT_EPOCH_FILE,
-  RESTORE_MARK,
-  SECRET_FILE,
-  snapshotName,
-} from '../../log/file-names.ts';
-import { encodeRestoreMark } from '../../log/restore-mark.ts';
+import { SECRET_FILE, snapshotName } from '../../log/file-names.ts';
 import { writeSnapshot } from '../../offline/backup/snapshot-output.ts';
 import { historyAt, isConfiguration, type StoredState } from '../../offline/stored-history.ts';
 import { endSessions } from '../../ops/end-sessions.ts';
-import { restoredHistoryId } from '../../zab/history-id.ts';
 import { secretOfSessions } from './kept-sessions.ts';
 import { claimEpoch } from './restore-epoch.ts';
+import { writeIdentity } from './restored-identity.ts';
 import { outwaitSessions } from './session-wait.ts';
 
 export interface FilesFlags {
@@ -50,21 +41,20 @@ export async function restoreFiles(
   const dataDir = path.dirname(directories.snap);
   const lock = await lockData(directories, { log: print, onLost: print });
   try {
-    const secret = flags.keepSessions === true ? secretOfSessions(state, backup, dataDir) : null;
+    const keepsSessions = flags.keepSessions === true;
+    const secret = keepsSessions ? secretOfSessions(state, backup, dataDir) : null;
     const askedEpoch = flags.epoch ?? null;
     const question = { backup, dataDir, zxid: state.lastProcessedZxid, knownEpoch, askedEpoch };
     const epoch = claimEpoch(question, print);
     const zxid = makeZxid(epoch, 0);
-    if (flags.wait && flags.keepSessions !== true) await outwaitSessions(state, to, print);
-    const historyId = historyIdOf([state.digest(), epoch, flags.keepSessions === true]);
-    const ended = flags.keepSessions === true ? 0 : endSessions(state, zxid);
+    const digest = state.digest();
+    if (flags.wait && !keepsSessions) await outwaitSessions(state, to, print);
+    const ended = keepsSessions ? 0 : endSessions(state, zxid);
     state.lastProcessedZxid = zxid;
     const at = (name: string): string => path.join(directories.snap, name);
     if (secret !== null) fs.writeFileSync(at(SECRET_FILE), secret, { mode: 0o640, flush: true });
-    fs.writeFileSync(at(RESTORE_MARK), encodeRestoreMark(zxid, historyId), { flush: true });
     await writeSnapshot(at(snapshotName(zxid)), state);
-    const epochs = { [at(ACCEPTED_EPOCH_FILE)]: `${epoch}`, [at(CURRENT_EPOCH_FILE)]: `${epoch}` };
-    replaceFiles(epochs, { flush: true });
+    writeIdentity(directories.snap, { digest, epoch, keepsSessions });
     syncPath(directories.snap);
     if (ended > 0) print(`Closed ${counted(ended, 'session')} and deleted their ephemerals`);
     print(`Restored into "${directories.snap}". Repeat this on each member, then start them all`);
@@ -73,11 +63,6 @@ export async function restoreFiles(
     await lock.release();
     giveToOwner(directories);
   }
-}
-
-/** `inputs` is all that determines the restored data. */
-function historyIdOf(inputs: readonly unknown[]): number {
-  return restoredHistoryId(hash('sha256', JSON.stringify(inputs), 'buffer').readUIntBE(0, 6));
 }
 
 function emptyDirectories(to: string): DataDirectories {
