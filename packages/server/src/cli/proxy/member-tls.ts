@@ -7,7 +7,7 @@ import { tried } from '../../config/attempt.ts';
 import type { Preface } from '../../io/net/net.ts';
 import { guardAgainstCycles } from '../../io/tls/presented-chain.ts';
 import { clientSecurity } from '../../remote/client-configuration.ts';
-import { warnOnce, wordTls } from '../../remote/session.ts';
+import { wordTls } from '../../remote/session.ts';
 
 /** A renewed certificate is used for the connections that begin this much later. */
 const READ_AGAIN_MS = 5000;
@@ -19,7 +19,10 @@ export interface MemberTls {
 }
 
 /** Null without TLS. Throws if the keystore or the truststore cannot be used. */
-export function memberTls(isSecure: boolean): MemberTls | null {
+export function memberTls(
+  isSecure: boolean,
+  warnOnce: (message: string) => void,
+): MemberTls | null {
   const { tls, sasl } = clientSecurity('', process.env, warnOnce);
   if (sasl !== null) warnOnce('Ignoring the JAAS file: each client of the proxy logs in itself');
   if (!isSecure && tls === null) return null;

@@ -12,7 +12,6 @@ import { Loop } from '../../io/loop.ts';
 import { SocketGate } from '../../io/net/socket-gate.ts';
 import { openFileMax } from '../../io/open-files.ts';
 import { type ProxyConfig, ZooKeeperProxy } from '../../proxy/proxy.ts';
-import { warnOnce } from '../../remote/session.ts';
 import { withRecording } from '../../trial/recording/recording-machine.ts';
 import type { RecordingOptions } from '../../trial/recording/recording-writer.ts';
 import { printToStderr } from '../terminal/exit.ts';
@@ -30,7 +29,12 @@ const SEED_MAX = 2 ** 32;
 
 export async function runProxy(options: ProxyOptions): Promise<void> {
   const { write: log } = new ServerLog(PLAIN_LOG);
-  const tls = memberTls(options.isSecure);
+  const warned = new Set<string>();
+  const warnOnce = (message: string): void => {
+    if (!warned.has(message)) log([{ level: 'warn', thread: 'main', source: 'Proxy', message }]);
+    warned.add(message);
+  };
+  const tls = memberTls(options.isSecure, warnOnce);
   const check = callerCheck(
     options.callers,
     options.listen,
