@@ -31,7 +31,16 @@ export const READ_ACL_UNSAFE: readonly Acl[] = [
 export const CREATOR_ALL_ACL: readonly Acl[] = [{ perms: Perms.ALL, scheme: 'auth', id: '' }];
 
 const id: Codec<Id> = record({ scheme: text, id: text });
-const acl: Codec<Acl> = record({ perms: int, scheme: text, id: textOrNull });
+/** Reading and writing through `record` would take a fifth of the time of a large setACL. */
+const acl: Codec<Acl> = {
+  bytesMin: int.bytesMin + text.bytesMin + textOrNull.bytesMin,
+  read: (r) => ({ perms: r.int(), scheme: text.read(r), id: textOrNull.read(r) }),
+  write: (w, entry) => {
+    w.int(entry.perms);
+    text.write(w, entry.scheme);
+    textOrNull.write(w, entry.id);
+  },
+};
 
 export const { read: readId, write: writeId } = id;
 export const { read: readIdVector, write: writeIdVector } = vectorOrNull(id);

@@ -50,7 +50,9 @@ export class HeldBytes {
   }
 
   #grow(bytesMin: number, bytesMax: number): void {
-    const ahead = Math.min(Math.max(CAPACITY_MIN, this.length * 2), bytesMax);
+    const isKnown = bytesMax !== Number.POSITIVE_INFINITY;
+    const doubled = 2 * (isKnown ? bytesMin : this.length);
+    const ahead = Math.min(Math.max(CAPACITY_MIN, doubled), bytesMax);
     const grown = new Uint8Array(Math.max(bytesMin, ahead));
     grown.set(this.buffer.subarray(this.start, this.end));
     this.end = this.length;

@@ -63,10 +63,15 @@ export class JuteWriter {
       this.int(-1);
       return;
     }
-    this.ensure(4 + text.length * UNIT_BYTES_MAX);
-    const length = utf8Write(this.buffer, this.position + 4, text);
-    this.view.setInt32(this.position, length);
-    this.position += 4 + length;
+    const at = this.#advance(4);
+    this.rawText(text);
+    this.view.setInt32(at, this.position - at - 4);
+  }
+
+  /** Writes the text as UTF-8 without a length. */
+  rawText(text: string): void {
+    this.ensure(text.length * UNIT_BYTES_MAX);
+    this.position += utf8Write(this.buffer, this.position, text);
   }
 
   bytes(bytes: Uint8Array | null): void {

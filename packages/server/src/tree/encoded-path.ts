@@ -13,8 +13,12 @@ export class EncodedPath {
   /** The path is bytes[0, length), until the next `set`. */
   bytes: Uint8Array = new Uint8Array(INITIAL_BYTES);
   length = 0;
+  /** The steps of one operation often encode the same path. */
+  #path = '';
 
   set(path: string): this {
+    if (path === this.#path) return this;
+    this.#path = path;
     const bytesMax = path.length * UNIT_BYTES_MAX;
     if (bytesMax > this.bytes.length) this.bytes = new Uint8Array(bytesMax);
     this.length = utf8Write(this.bytes, 0, path);

@@ -36,6 +36,24 @@ it('keeps the contents of all values while others are added, shared and released
   }
 });
 
+it('reuses the buffer of a large value only for the next value of about its size', () => {
+  const extents = new Extents();
+  const replace = (id: number, start: number, end: number): number => {
+    extents.release(id);
+    const next = extents.add(SOURCE, start, end);
+    assert.deepEqual(extents.get(next), SOURCE.subarray(start, end));
+    return next;
+  };
+  let id = extents.add(SOURCE, 0, 77_000);
+  const { buffer } = extents.get(id);
+  id = replace(id, 1, 76_900);
+  assert.equal(extents.get(id).buffer, buffer);
+  id = replace(id, 2, 66_000);
+  assert.equal(extents.get(id).buffer.byteLength, 65_998);
+  extents.release(replace(id, 3, 80_000));
+  assert.equal(extents.bytes, 0);
+});
+
 it('holds few, full buffers after every second value is released', () => {
   const extents = new Extents();
   const ids = Array.from({ length: 4000 }, () => extents.add(SOURCE, 0, 4200));

@@ -36,6 +36,8 @@ export class Extents {
   /** The index of each packed extent in its stack. */
   readonly #slots: number[] = [0];
   readonly #stacks = new Map<number, SlotStack>();
+  /** The buffer of the extent that was freed last, if it had its own. It is not counted. */
+  #spare: Uint8Array = EMPTY_BYTES;
   #bytes = 0;
 
   get bytes(): number {
@@ -81,8 +83,9 @@ export class Extents {
     const stack = this.#stackFor(length);
     this.#slots[id] = stack?.owners.length ?? 0;
     if (stack === null) {
-      this.#bytes += length;
-      return new Uint8Array(length);
+      const extent = this.#ownBuffer(length);
+      this.#bytes += extent.buffer.byteLength;
+      return extent;
     }
     const before = stack.bytes;
     const extent = stack.push(id, length);
@@ -90,11 +93,20 @@ export class Extents {
     return extent;
   }
 
+  /** An update mostly keeps its size. A new buffer for each would cause many full collections. */
+  #ownBuffer(length: number): Uint8Array {
+    const spare = this.#spare;
+    this.#spare = EMPTY_BYTES;
+    const fits = spare.length >= length && spare.length <= slotBytesFor(length);
+    return fits ? spare.subarray(0, length) : new Uint8Array(length);
+  }
+
   #deallocate(id: number): void {
     const { buffer, byteOffset, length } = this.get(id);
     const stack = this.#stackFor(length);
     if (stack === null) {
-      this.#bytes -= length;
+      this.#bytes -= buffer.byteLength;
+      this.#spare = new Uint8Array(buffer);
       return;
     }
     const lastId = stack.owners.at(-1) as number;

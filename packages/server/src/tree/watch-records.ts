@@ -14,7 +14,8 @@
  *
  *   watcher block      0      4    the watcher
  *                      4      4    address of the next watcher block, or 0
- *                      8      4    address of the previous watcher block, or 0
+ *                      8      4    address of the previous watcher block; in the first block, the
+ *                                  number of blocks in the list that are in the data table
  *                     12      4    address of the path block
  *
  * A very long path is stored in a separate buffer. Its path block then has the constant LONG_PATH
@@ -29,6 +30,7 @@ import { Extents } from './extents.ts';
 import type { PathHash } from './path-hash.ts';
 import { type PathHolder, PathIndex } from './path-index.ts';
 import { offsetOf, Slabs, slabOf, unitsFor } from './slabs.ts';
+import { DATA_TABLE_MODES } from './watch-mode.ts';
 
 const WATCHER = 0;
 const FURTHER = 4;
@@ -39,6 +41,7 @@ const LONG_PATH_END = 16;
 
 const NEXT = 4;
 const PREV = 8;
+const DATA_COUNT = PREV;
 const OWNER = 12;
 const FURTHER_UNITS = 1;
 
@@ -54,6 +57,7 @@ export class WatchRecords implements PathHolder {
   readonly #index: PathIndex;
   readonly #hash: PathHash;
   #pathCount = 0;
+  #dataPathCount = 0;
 
   constructor(hash: PathHash) {
     this.#index = new PathIndex(this);
@@ -62,6 +66,11 @@ export class WatchRecords implements PathHolder {
 
   get pathCount(): number {
     return this.#pathCount;
+  }
+
+  /** The number of paths with a watch in the data table. */
+  get dataPathCount(): number {
+    return this.#dataPathCount;
   }
 
   get bytes(): number {
@@ -162,33 +171,27 @@ export class WatchRecords implements PathHolder {
   }
 
   addEdge(path: number, slot: number, modes: number): number {
-    if (this.#get(path, WATCHER) === 0) {
-      this.#set(path, WATCHER, (slot << MODE_BITS) | modes);
-      return path * 2;
-    }
-    const ref = this.slabs.alloc(FURTHER_UNITS);
-    const next = this.#get(path, FURTHER);
-    this.#set(ref, WATCHER, (slot << MODE_BITS) | modes);
-    this.#set(ref, NEXT, next);
-    this.#set(ref, PREV, 0);
-    this.#set(ref, OWNER, path);
-    this.#set(path, FURTHER, ref);
-    if (next !== 0) this.#set(next, PREV, ref);
-    return further(ref);
+    const edge = this.#get(path, WATCHER) === 0 ? path * 2 : further(this.#addBlock(path));
+    this.#set(edge >>> 1, WATCHER, slot << MODE_BITS);
+    this.setModes(edge, modes);
+    return edge;
   }
 
   /** Keeps the path, even if this was its last edge. */
   removeEdge(edge: number): void {
     const ref = edge >>> 1;
+    this.setModes(edge, 0);
     if (!isFurther(edge)) {
       this.#set(ref, WATCHER, 0);
       return;
     }
+    const path = this.#get(ref, OWNER);
     const next = this.#get(ref, NEXT);
+    // If this is the first block, the next one inherits the count.
     const prev = this.#get(ref, PREV);
     if (next !== 0) this.#set(next, PREV, prev);
-    if (prev !== 0) this.#set(prev, NEXT, next);
-    else this.#set(this.#get(ref, OWNER), FURTHER, next);
+    if (this.#get(path, FURTHER) === ref) this.#set(path, FURTHER, next);
+    else this.#set(prev, NEXT, next);
     this.slabs.free(ref);
   }
 
@@ -202,7 +205,15 @@ export class WatchRecords implements PathHolder {
 
   setModes(edge: number, modes: number): void {
     const ref = edge >>> 1;
-    this.#set(ref, WATCHER, (this.#get(ref, WATCHER) & ~MODE_MASK) | modes);
+    const before = this.#get(ref, WATCHER);
+    const change = dataCountOf(modes) - dataCountOf(before);
+    this.#set(ref, WATCHER, (before & ~MODE_MASK) | modes);
+    if (change === 0) return;
+    const path = this.pathOf(edge);
+    const first = this.#get(path, FURTHER);
+    if (isFurther(edge)) this.#set(first, DATA_COUNT, this.#get(first, DATA_COUNT) + change);
+    const count = dataCountOf(this.#get(path, WATCHER)) + this.#listedDataCount(first);
+    if (count === 0 || count === change) this.#dataPathCount += change;
   }
 
   /** Returns false for a removed edge whose slab has been released. */
@@ -218,6 +229,22 @@ export class WatchRecords implements PathHolder {
   pathOf(edge: number): number {
     const ref = edge >>> 1;
     return isFurther(edge) ? this.#get(ref, OWNER) : ref;
+  }
+
+  /** Puts a watcher block at the head of the path's list. */
+  #addBlock(path: number): number {
+    const ref = this.slabs.alloc(FURTHER_UNITS);
+    const next = this.#get(path, FURTHER);
+    this.#set(ref, NEXT, next);
+    this.#set(ref, DATA_COUNT, this.#listedDataCount(next));
+    this.#set(ref, OWNER, path);
+    this.#set(path, FURTHER, ref);
+    if (next !== 0) this.#set(next, PREV, ref);
+    return ref;
+  }
+
+  #listedDataCount(first: number): number {
+    return first === 0 ? 0 : this.#get(first, DATA_COUNT);
   }
 
   #pathField(ref: number): number {
@@ -239,6 +266,11 @@ export class WatchRecords implements PathHolder {
   #slab(ref: number): Uint8Array {
     return this.slabs.arrays[slabOf(ref)] as Uint8Array;
   }
+}
+
+/** Takes the modes, or a whole watcher. */
+function dataCountOf(modes: number): number {
+  return (modes & DATA_TABLE_MODES) === 0 ? 0 : 1;
 }
 
 function further(ref: number): number {

@@ -22,8 +22,8 @@ export interface WatcherEntry {
 export interface WatchPart {
   /** The number of paths examined in either table, as a measure of work. */
   readonly seen: number;
-  /** How many of those paths are in the data table. */
-  readonly count: number;
+  /** Those of them that are in the data table. */
+  readonly paths: readonly WatchedPath[];
 }
 
 export interface WatchedPath {
@@ -67,24 +67,12 @@ export class WatchReport {
     return this.#entries.get(watcherId)?.edges.some((edge) => this.#isData(edge)) ?? false;
   }
 
-  /** Counts the watched paths, one part at a time. */
-  *pathCounts(): Generator<WatchPart> {
-    const records = this.#records;
-    for (let part = 0; part < PATH_INDEX_PARTS; part++) {
-      let seen = 0;
-      let count = 0;
-      records.forEachPathIn(part, (path) => {
-        seen++;
-        if (this.#dataEdge(records.firstEdge(path)) !== 0) count++;
-      });
-      yield { seen, count };
-    }
+  get pathCount(): number {
+    return this.#records.dataPathCount;
   }
 
   /** Lists the watchers of each path, one part at a time. */
-  *watchedPaths(
-    pathBytesMax?: number,
-  ): Generator<WatchPart & { readonly paths: readonly WatchedPath[] }> {
+  *watchedPaths(pathBytesMax?: number): Generator<WatchPart> {
     const records = this.#records;
     for (let part = 0; part < PATH_INDEX_PARTS; part++) {
       let seen = 0;
@@ -95,7 +83,7 @@ export class WatchReport {
         if (watcherIds.length > 0)
           paths.push({ path: records.path(path, pathBytesMax), watcherIds });
       });
-      yield { seen, count: paths.length, paths };
+      yield { seen, paths };
     }
   }
 

@@ -18,6 +18,9 @@ export class AclFixUp {
   readonly #bytesMax: number;
   /** A lower bound on the size of the `auth` entries expanded so far. */
   #bytes = 0;
+  /** The last list, and its entries without duplicates. `AclMemo` returns the same list again. */
+  #lastAcl: readonly Acl[] | null = null;
+  #distinct: readonly Acl[] = [];
 
   /** `bytesMax` is the maximum transaction size. */
   constructor(providers: AuthProviders, bytesMax: number) {
@@ -44,11 +47,12 @@ export class AclFixUp {
     }
     const expanded: Acl[] = [];
     this.#bytes = 0;
-    for (const entry of withoutDuplicates(acl)) {
+    if (acl !== this.#lastAcl) [this.#lastAcl, this.#distinct] = [acl, withoutDuplicates(acl)];
+    for (const entry of this.#distinct) {
       const code = this.#append(expanded, entry, identities);
       if (code !== ErrorCode.OK) return code;
     }
-    this.acl = expanded;
+    this.acl = isSame(expanded, acl) ? acl : expanded;
     return ErrorCode.OK;
   }
 
@@ -82,6 +86,10 @@ export class AclFixUp {
 /** Whether the list has only one entry, for `world:anyone`. */
 export function isWorldOnly(acl: readonly Acl[]): boolean {
   return acl.length === 1 && isAnyone(acl[0] as Acl);
+}
+
+function isSame(a: readonly Acl[], b: readonly Acl[]): boolean {
+  return a.length === b.length && a.every((entry, index) => entry === b[index]);
 }
 
 function isAnyone(entry: Acl): boolean {

@@ -16,8 +16,8 @@ import {
   writeAclVector,
 } from '@zabra/protocol';
 
-/** Vectors longer than this many bytes are not worth comparing. */
-const MEMO_BYTES_MAX = 256;
+/** Bounds the memory that the cache retains. */
+const MEMO_BYTES_MAX = 8192;
 const ACL_BYTES_MIN = 12;
 
 /** Skips a vector without decoding it. Returns the number of entries, or -1 for null. */

@@ -25,6 +25,8 @@ export const DIGEST_ALGORITHMS = [
 ];
 export const SUPER_SCHEME = 'super';
 
+const VALID_ID = /^[^:]*:[^:]+:*$/;
+
 export class DigestProvider implements AuthProvider {
   readonly scheme = DIGEST_SCHEME;
   readonly isAuthenticating = true;
@@ -50,9 +52,7 @@ export class DigestProvider implements AuthProvider {
 
   /** Requires two parts. As in Java, trailing empty parts are dropped: `a:b:` has two, `u:` one. */
   isValid(id: string): boolean {
-    const parts = id.split(':');
-    while (parts.length > 0 && parts[parts.length - 1] === '') parts.pop();
-    return parts.length === 2;
+    return VALID_ID.test(id);
   }
 
   matches(identity: string, aclId: string): boolean {

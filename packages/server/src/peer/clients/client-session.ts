@@ -56,6 +56,8 @@ export class ClientSession {
   /** Already in the touch table of this learner since the last PING. */
   touched = false;
   #ownership: Ownership = 'owned';
+  /** Empty until it is needed. `wchp` needs it for every watch. */
+  #name = '';
 
   /** The leader has created or renewed the session since `askedMs`. */
   constructor(
@@ -84,7 +86,8 @@ export class ClientSession {
 
   /** `0x` and hex, as logs show it. */
   get name(): string {
-    return `0x${int64Hex(this.hi, this.lo)}`;
+    this.#name ||= `0x${int64Hex(this.hi, this.lo)}`;
+    return this.#name;
   }
 
   /** Makes every change of ownership. */

@@ -5,7 +5,6 @@
  * server nor fills its memory.
  */
 
-import { utf8Encode } from '@zabra/protocol';
 import type { Ready } from '../api/ready.ts';
 import type { ClientConnection } from './client-connection.ts';
 
@@ -98,6 +97,5 @@ export class WordWriter {
 }
 
 function write(connection: ClientConnection, text: string): void {
-  const bytes = utf8Encode(text);
-  connection.bytes.raw(bytes, 0, bytes.length);
+  connection.bytes.rawText(text);
 }

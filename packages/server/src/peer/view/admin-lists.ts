@@ -132,12 +132,7 @@ export function* watchSummary(view: LongWordView): Generator<Entry> {
     if (report.isWatcher(id)) watcherCount++;
     yield undefined;
   }
-  let pathCount = 0;
-  for (const { count } of report.pathCounts()) {
-    pathCount += count;
-    yield undefined;
-  }
   yield ['num_connections', watcherCount];
-  yield ['num_paths', pathCount];
+  yield ['num_paths', report.pathCount];
   yield ['num_total_watches', view.dataWatchCount];
 }

@@ -66,12 +66,7 @@ export function* wchs(view: LongWordView): Pieces {
     if (report.isWatcher(id)) watcherCount++;
     yield '';
   }
-  let pathCount = 0;
-  for (const { seen, count } of report.pathCounts()) {
-    pathCount += count;
-    yield* pauses(seen);
-  }
-  yield `${watcherCount} connections watching ${pathCount} paths\n`;
+  yield `${watcherCount} connections watching ${report.pathCount} paths\n`;
   yield `Total watches:${view.dataWatchCount}\n`;
 }
 
@@ -91,12 +86,17 @@ export function* wchc(view: LongWordView): Pieces {
 
 export function* wchp(view: LongWordView): Pieces {
   for (const { seen, paths } of view.watchReport().watchedPaths(VALUE_BYTES_MAX)) {
-    yield* pauses(seen);
+    yield* pauses(seen - paths.length);
     for (const { path, watcherIds } of paths) {
-      const isShown = view.showsPath(path);
-      yield isShown ? `${pathText(path)}\n` : '';
-      if (!isShown) continue;
-      for (const id of watcherIds) yield `\t${sessionName(view.connection(id))}\n`;
+      if (!view.showsPath(path)) {
+        yield '';
+        continue;
+      }
+      let head = `${pathText(path)}\n`;
+      for (const id of watcherIds) {
+        yield `${head}\t${sessionName(view.connection(id))}\n`;
+        head = '';
+      }
     }
   }
   yield '\n';

@@ -32,12 +32,15 @@ export function showsPath({ config, state: { database } }: Server, path: string)
   return !loginHidesNames(config);
 }
 
-/** A binary search, because each lookup hashes its whole path. The root has no ancestor: 0. */
+/**
+ * Tries the parent first, then a binary search, because each lookup hashes its whole path. The root
+ * has no ancestor: 0.
+ */
 function nearestAncestor(nodes: NodeStore, path: string): number {
   if (path === '/') return 0;
   let nearest = nodes.root;
-  for (let low = 1, high = path.lastIndexOf('/'); low <= high;) {
-    const middle = (low + high) >> 1;
+  let high = path.lastIndexOf('/');
+  for (let low = 1, middle = high; low <= high; middle = (low + high) >> 1) {
     const end = path.indexOf('/', middle);
     const ref = nodes.find(path.slice(0, end));
     if (ref === 0) high = middle - 1;
