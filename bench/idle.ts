@@ -15,7 +15,7 @@ import type { ServerKind } from '../test/integration/process/server-process.ts';
 import { ioThreads } from './conditions.ts';
 import { median, numberOf } from './figures.ts';
 import { APACHE, peerOf } from './peer.ts';
-import { threadUsageOf, threadUsageSince } from './process-usage.ts';
+import { idleMsPerSecond } from './process-usage.ts';
 
 const { values } = parseArgs({
   options: {
@@ -42,12 +42,7 @@ if (values.peer !== undefined) systems.push([values.peer, peerOf(values.peer).ki
 /** The median of the rounds, for each of these processes on average, in ms for each second. */
 async function usageOf(pids: readonly number[]): Promise<string> {
   const rounds: number[] = [];
-  while (rounds.length < roundCount) {
-    const before = threadUsageOf(pids);
-    await sleep(seconds * 1000);
-    const us = threadUsageSince(before, pids).reduce((sum, one) => sum + one.processorUs, 0);
-    rounds.push(us / 1000 / seconds / pids.length);
-  }
+  while (rounds.length < roundCount) rounds.push(await idleMsPerSecond(pids, seconds * 1000));
   return median(rounds).toFixed(1);
 }
 

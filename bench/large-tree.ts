@@ -6,6 +6,8 @@
  *   npm run bench -- large-tree disk [--znodes N (3000000)] [--rounds N (2)]
  *   npm run bench -- large-tree replay [--znodes N (1000000)] [--rounds N (5)]
  *
+ * `start` alternates with Apache, whose heap is 600 B for each znode, and at least its default.
+ *
  * `replay` measures the time that a million such writes in the log add to a start.
  * Its floor is the time to read and verify that log without applying it.
  *
@@ -13,19 +15,18 @@
  * killed and started again, which shows the time that the replay of its log adds.
  */
 
-import fs from 'node:fs';
-import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { adler32, JuteWriter, OpCode, ZXID_NONE } from '@zabra/protocol';
+import { type JuteWriter, OpCode } from '@zabra/protocol';
 import { FileReader } from '#server/io/disk/file-reader.js';
-import { isSegmentName, snapshotName } from '#server/log/file-names.js';
+import { isSegmentName } from '#server/log/file-names.js';
 import { RECORD_BYTES_MAX, SegmentReader } from '#server/log/segment-reader.js';
-import { writeSeal, writeSnapshotHeader } from '#server/log/snapshot-format.js';
 import { TestEnsemble } from '../test/integration/process/ensemble.ts';
 import type { ServerProcess } from '../test/integration/process/server-process.ts';
 import { median, numberOf } from './figures.ts';
+import { APACHE } from './peer.ts';
 import { usageOf } from './process-usage.ts';
 import { Side } from './side.ts';
+import { DATA, directoryOf, pathOf, secondsToStart, writeSnapshot } from './stored-tree.ts';
 
 const { values, positionals } = parseArgs({
   options: { znodes: { type: 'string' }, rounds: { type: 'string' } },
@@ -41,12 +42,8 @@ if (mode === undefined) throw new Error('Expected "start", "disk" or "replay"');
 const znodeCount = numberOf('--znodes', values.znodes ?? mode.znodes, 1);
 const roundCount = numberOf('--rounds', values.rounds ?? mode.rounds, 1);
 
-const DATA = new Uint8Array(100).fill(0x78);
-const CHILD_COUNT = 1000;
+const APACHE_ZNODE_BYTES = 600;
 const REPLAYED_COUNT = 1_000_000;
-const START_MS = 600_000;
-const parentOf = (n: number): string => `/parent-${Math.floor(n / CHILD_COUNT)}`;
-const pathOf = (n: number): string => `${parentOf(n)}/child-${n % CHILD_COUNT}`;
 
 let written = 0;
 /** Updates znodes throughout the tree. */
@@ -65,66 +62,36 @@ const WRITES = {
   },
 };
 
-function writeSnapshot(directory: string): void {
-  fs.mkdirSync(directory);
-  const fd = fs.openSync(join(directory, snapshotName(1)), 'w');
-  const w = new JuteWriter();
-  let sum = 1;
-  const flush = (): void => {
-    sum = adler32(w.buffer, 0, w.position, sum);
-    fs.writeFileSync(fd, w.buffer.subarray(0, w.position));
-    w.reset();
-  };
-  const add = (path: string): void => {
-    w.string(path);
-    w.bytes(DATA);
-    // The open ACL, czxid, mzxid, ctime, mtime, three versions, the owner and pzxid.
-    for (const number of [-1, 1, 1, 1, 1]) w.number(number);
-    for (const version of [0, 0, 0]) w.int(version);
-    for (const number of [0, 1]) w.number(number);
-  };
-  writeSnapshotHeader(w, ZXID_NONE);
-  for (const sessionsOrAcls of [0, 0]) w.int(sessionsOrAcls);
-  for (const path of ['', '/zookeeper', '/zookeeper/config', '/zookeeper/quota']) add(path);
-  for (let n = 0; n < znodeCount; n++) {
-    if (n % CHILD_COUNT === 0) {
-      flush();
-      add(parentOf(n));
-    }
-    add(pathOf(n));
-  }
-  w.string('/');
-  flush();
-  writeSeal(w, sum);
-  flush();
-  fs.fsyncSync(fd);
-  fs.closeSync(fd);
-}
-
-async function secondsToStart(server: ServerProcess): Promise<number> {
-  const startMs = performance.now();
-  server.start();
-  await server.waitUntilServing(START_MS);
-  return (performance.now() - startMs) / 1000;
+async function timeStart(server: ServerProcess): Promise<number> {
+  const seconds = await secondsToStart(server).finally(() => server.end('SIGKILL'));
+  console.log(`start of ${server.kind}: ${seconds.toFixed(2)} s`);
+  return seconds;
 }
 
 /** Returns the median of the seconds that the server takes to start. */
 async function timeStarts(server: ServerProcess): Promise<number> {
   const rounds: number[] = [];
-  while (rounds.length < roundCount) {
-    const seconds = await secondsToStart(server).finally(() => server.end('SIGKILL'));
-    rounds.push(seconds);
-    console.log(`start: ${seconds.toFixed(2)} s`);
-  }
+  while (rounds.length < roundCount) rounds.push(await timeStart(server));
   return median(rounds);
 }
 
 async function measureStart(server: ServerProcess): Promise<void> {
-  console.log(`median: ${(await timeStarts(server)).toFixed(2)} s`);
+  const heapMb = Math.max(1000, Math.ceil((znodeCount * APACHE_ZNODE_BYTES) / 2 ** 20));
+  const environment = { ZABRA_APACHE_HEAP: `${heapMb}m` };
+  await TestEnsemble.run({ kinds: [APACHE], environment }, async ({ servers }) => {
+    const [apache] = servers as [ServerProcess];
+    writeSnapshot(apache, znodeCount);
+    const [ours, theirs]: [number[], number[]] = [[], []];
+    while (ours.length < roundCount) {
+      ours.push(await timeStart(server));
+      theirs.push(await timeStart(apache));
+    }
+    const [seconds, apacheSeconds] = [median(ours), median(theirs)];
+    const rate = `${Math.round(znodeCount / seconds)} znodes a second`;
+    const ratio = `${(seconds / apacheSeconds).toFixed(2)} of Apache's ${apacheSeconds.toFixed(2)} s`;
+    console.log(`median: ${seconds.toFixed(2)} s, ${rate}, ${ratio}`);
+  });
 }
-
-const directoryOf = ({ configFile }: ServerProcess): string =>
-  join(dirname(configFile), 'data/version-2');
 
 function secondsToVerifyLog(directory: string, entriesMin: number): number {
   const startMs = performance.now();
@@ -183,6 +150,6 @@ async function countDiskBytes(server: ServerProcess, ensemble: TestEnsemble): Pr
 
 await TestEnsemble.run({ kinds: ['zabra'], extra: mode.extra }, async (ensemble) => {
   const [server] = ensemble.servers as [ServerProcess];
-  writeSnapshot(directoryOf(server));
+  writeSnapshot(server, znodeCount);
   await mode.run(server, ensemble);
 });

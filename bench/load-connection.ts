@@ -12,10 +12,35 @@ import { FrameSplitter, openSession } from './raw-session.ts';
 /** Writes the body of the `n`th request. */
 export type WriteBody = (w: JuteWriter, n: number) => void;
 
-export interface Shape {
+/** The requests of a connection that sends more than one kind. */
+export interface Script {
+  /** Writes the body of the next request, and returns its opcode. */
+  write(w: JuteWriter, n: number): number;
+  /** Receives each reply that has no error code. Returns false if the request has failed anyway. */
+  accepts?(view: DataView, at: number): boolean;
+}
+
+interface UniformShape {
   readonly opcode: number;
   readonly writeBody: WriteBody;
   readonly outstanding: number;
+}
+
+interface ScriptedShape {
+  /** Called once for each system. Returns a function that gives each connection its script. */
+  readonly scripts: () => () => Script;
+  readonly outstanding: number;
+}
+
+export type Shape = UniformShape | ScriptedShape;
+
+function scriptOf({ opcode, writeBody }: UniformShape): Script {
+  return {
+    write: (w, n) => {
+      writeBody(w, n);
+      return opcode;
+    },
+  };
 }
 
 const HEADER_BYTES = 8;
@@ -26,7 +51,7 @@ export class LoadConnection {
   #replies = 0;
   #errors = 0;
   #socket: Socket | null = null;
-  #shape: Shape | null = null;
+  #script: Script | null;
   #xid = 0;
   #inFlight = 0;
   #stopping = false;
@@ -36,6 +61,11 @@ export class LoadConnection {
   readonly #sentAt = new Float64Array(SLOTS);
   #latencies: number[] = [];
   #sampleEvery = 16;
+
+  /** A scripted shape needs the connection's script. */
+  constructor(script: Script | null = null) {
+    this.#script = script;
+  }
 
   /** Uses TLS if `ca`, the certificate to trust, is given. */
   async open(port: number, ca?: string): Promise<void> {
@@ -57,7 +87,7 @@ export class LoadConnection {
   start(shape: Shape): void {
     if (this.#socket?.destroyed)
       throw new Error('The server closed a connection of the load generator');
-    this.#shape = shape;
+    if ('opcode' in shape) this.#script = scriptOf(shape);
     this.#stopping = false;
     this.#sampleEvery = shape.outstanding > 1 ? 16 : 1;
     this.#send(shape.outstanding);
@@ -74,8 +104,8 @@ export class LoadConnection {
   }
 
   /** Sends `count` requests, waits for all replies. */
-  async send(shape: Shape, first: number, count: number): Promise<void> {
-    this.#shape = shape;
+  async send(shape: UniformShape, first: number, count: number): Promise<void> {
+    this.#script = scriptOf(shape);
     this.#stopping = true;
     this.#xid = first;
     for (let sent = 0; sent < count;) {
@@ -100,7 +130,7 @@ export class LoadConnection {
   }
 
   #send(count: number): void {
-    const shape = this.#shape as Shape;
+    const script = this.#script as Script;
     const w = this.#writer;
     w.reset();
     const now = performance.now();
@@ -108,8 +138,7 @@ export class LoadConnection {
       const n = this.#xid++ & 0x7fffffff;
       const frame = w.reserve(4 + HEADER_BYTES);
       w.patchInt(frame + 4, n);
-      w.patchInt(frame + 8, shape.opcode);
-      shape.writeBody(w, n);
+      w.patchInt(frame + 8, script.write(w, n));
       w.patchInt(frame, w.position - frame - 4);
       if (n % this.#sampleEvery === 0) this.#sentAt[n & (SLOTS - 1)] = now;
     }
@@ -124,7 +153,9 @@ export class LoadConnection {
       // Skip watch events and ping replies.
       if (xid < 0) return;
       got++;
-      if (view.getInt32(at + 12) !== 0) this.#errors++;
+      if (view.getInt32(at + 12) !== 0 || this.#script?.accepts?.(view, at) === false) {
+        this.#errors++;
+      }
       if (xid % this.#sampleEvery === 0) {
         this.#latencies.push(performance.now() - (this.#sentAt[xid & (SLOTS - 1)] as number));
       }

@@ -4,7 +4,8 @@
  * the median of the ratios, because absolute figures from a shared machine mean little.
  *
  *   npm run bench -- --quick            reads, writes and synchronous writers, 1 and 3 servers
- *   npm run bench -- --ceiling          the loads of applications: unpipelined, TLS, watches
+ *   npm run bench -- --rivals           ClickHouse's INSERT and mix, inserts, and YCSB A, B and C
+ *   npm run bench -- --ceiling          those, and unpipelined loads, TLS and watches
  *   npm run bench                       all workloads
  *     --rounds N (5)  --seconds S (2)   number of slices per system, and their length
  *     --starts N (1)                    repeats all of that on newly started servers
@@ -13,14 +14,16 @@
  *     --peer RELEASE                    compares only with an earlier release, such as
  *                                       zabra-0.5.0, or with the same build (zabra)
  *     --sync-ms MS                      adds a delay to each sync of every server; needs `cc`
- *     --round-trip-ms MS                delays the links between members; needs `cc`. One writer
- *                                       is then also measured on etcd, if that is installed
+ *     --round-trip-ms MS                delays the links between members; needs `cc`
  *     --tls                             TLS between members and to clients
  *     --io-threads N                    also measures Zabra with zabra.ioThreads=N; repeatable
  *     --apache-cores N                  gives Apache the thread pools of a machine with N cores
  *     --out FILE                        also writes the table, as Markdown
  *   npm run bench -- --guard            the quick workloads, shorter; fails if a ratio dropped
  *     --keep                            stores this run's ratios as the baseline instead
+ *
+ * If `etcd` is on the PATH, it runs the key-value workloads too, except with --ceiling, --peer,
+ * --sync-ms or --tls.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -31,12 +34,18 @@ import { parseArgs } from 'node:util';
 import { ROOT as CHECKOUT } from '../test/integration/process/server-process.ts';
 import { apacheCores, type Conditions, ioThreads, makeTls, slowSyncs } from './conditions.ts';
 import { Distance } from './distance.ts';
-import { EtcdSide, etcdVersion } from './etcd-side.ts';
 import { median, numberOf } from './figures.ts';
 import { type Ratios, verdictsOf } from './guard.ts';
 import { LimitProcesses } from './limit-process.ts';
 import { APACHE, peerOf } from './peer.ts';
-import { type BenchShape, CEILING_SHAPES, FULL_SHAPES, QUICK_SHAPES } from './shapes.ts';
+import { EtcdSide, etcdVersion } from './rivals/etcd-side.ts';
+import {
+  type BenchShape,
+  CEILING_SHAPES,
+  FULL_SHAPES,
+  QUICK_SHAPES,
+  RIVAL_SHAPES,
+} from './shapes.ts';
 import { Side, type Slice } from './side.ts';
 
 type SideName = 'zabra' | `ioThreads=${number}` | 'apache' | 'limit' | 'etcd' | 'release';
@@ -50,6 +59,7 @@ interface Comparison {
 const { values } = parseArgs({
   options: {
     quick: { type: 'boolean', default: false },
+    rivals: { type: 'boolean', default: false },
     ceiling: { type: 'boolean', default: false },
     guard: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
@@ -97,7 +107,7 @@ const conditions: Conditions = {
   distance: roundTripMs > 0 ? new Distance(directory, roundTripMs) : null,
 };
 /** etcd makes its system calls directly, so a preloaded library cannot slow down its syncs. */
-const hasEtcd = peer.kind === APACHE && roundTripMs > 0 && syncMs === 0 && !values.tls;
+const hasEtcd = peer.kind === APACHE && !values.ceiling && syncMs === 0 && !values.tls;
 const etcd = hasEtcd ? etcdVersion() : null;
 const KEPT = join(CHECKOUT, 'bench/ratios.json');
 
@@ -106,20 +116,20 @@ function usesTls({ isTls }: BenchShape): boolean {
 }
 
 function sidesOf(shape: BenchShape): SideName[] {
-  const { payloadBytes, connections, wanted } = shape;
+  const { payloadBytes, data, keys, wanted } = shape;
   const names: SideName[] = ['zabra', ...threadCounts.keys()];
   if (peer.kind !== APACHE) return [...names, 'release'];
   names.push('apache');
   // `limit.ts` has neither TLS nor distance. The guard omits it, as that ratio depends on the disk.
   const hasLimit = wanted.apache !== undefined && !isGuard && !usesTls(shape) && roundTripMs === 0;
-  if (payloadBytes > 0 && hasLimit) names.push('limit');
-  if (payloadBytes > 0 && connections === 1 && etcd !== null) names.push('etcd');
+  if (payloadBytes > 0 && data === undefined && hasLimit) names.push('limit');
+  if (keys !== undefined && etcd !== null) names.push('etcd');
   return names;
 }
 
 async function startSide(name: SideName, shape: BenchShape): Promise<Side | EtcdSide> {
   const { servers } = shape;
-  if (name === 'etcd') return await EtcdSide.start(conditions.distance as Distance);
+  if (name === 'etcd') return await EtcdSide.start(conditions.distance);
   if (name === 'limit') return Side.of(await LimitProcesses.start(servers, conditions.environment));
   const threadCount = threadCounts.get(name) ?? 0;
   return await Side.start(name === 'zabra' || threadCount > 0 ? 'zabra' : peer.kind, servers, {
@@ -152,13 +162,18 @@ async function measure(
 
 /** Measures the comparisons on newly started servers. */
 async function measureAll(comparisons: readonly Comparison[], count: number): Promise<void> {
-  const setupOf = ({ shape }: Comparison): string => `${shape.servers} ${usesTls(shape)}`;
+  const setupOf = ({ shape }: Comparison): string => {
+    return `${shape.servers} ${usesTls(shape)} ${shape.data?.name}`;
+  };
   for (const setup of new Set(comparisons.map(setupOf))) {
     const sides = new Map<SideName, Side | EtcdSide>();
     const due = comparisons.filter((one) => setupOf(one) === setup);
     try {
       for (const name of new Set(due.flatMap(({ slices }) => [...slices.keys()]))) {
-        sides.set(name, await startSide(name, (due[0] as Comparison).shape));
+        const { shape } = due[0] as Comparison;
+        const side = await startSide(name, shape);
+        sides.set(name, side);
+        if (shape.data !== undefined) await side.fill(shape.data);
       }
       for (const comparison of due) await measure(comparison, sides, count);
     } finally {
@@ -185,8 +200,15 @@ const HEADS = [
   'CPU µs per operation',
   'busiest thread',
   'main thread',
+  "ceiling / Apache's",
   'disk MB/s',
 ];
+
+/** With enough cores, Zabra's main thread and Apache's busiest thread limit the rates. */
+function ceilingOf(mainUs: number, { slices }: Comparison): string {
+  const times = slices.get('apache')?.map(({ busiestUs }) => busiestUs);
+  return times === undefined ? '' : (median(times) / mainUs).toFixed(2);
+}
 
 function tableOf(comparisons: readonly Comparison[]): string {
   const lines = [HEADS, HEADS.map(() => '---')];
@@ -201,12 +223,15 @@ function tableOf(comparisons: readonly Comparison[]): string {
         name,
         middle('perSecond').toFixed(0),
         isOurs ? '' : median(ratiosTo(name, comparison)).toFixed(2),
-        name === 'apache' || name === 'limit' ? String(shape.wanted[name] ?? '') : '',
+        name === 'apache' || name === 'limit' || name === 'etcd'
+          ? String(shape.wanted[name] ?? '')
+          : '',
         middle('p50Ms').toFixed(2),
         middle('p99Ms').toFixed(2),
         middle('processorUs').toFixed(1),
         name === 'etcd' ? '' : middle('busiestUs').toFixed(1),
         name === 'apache' || name === 'etcd' ? '' : middle('mainUs').toFixed(1),
+        isOurs || threadCounts.has(name) ? ceilingOf(middle('mainUs'), comparison) : '',
         shape.payloadBytes > 0 ? middle('diskMbPerSecond').toFixed(1) : '',
       ]);
     }
@@ -244,7 +269,7 @@ async function main(): Promise<void> {
     cwd: CHECKOUT,
     stdio: 'inherit',
   });
-  const longer = values.ceiling ? CEILING_SHAPES : FULL_SHAPES;
+  const longer = values.rivals ? RIVAL_SHAPES : values.ceiling ? CEILING_SHAPES : FULL_SHAPES;
   const shapes = (values.quick || isGuard ? QUICK_SHAPES : longer).filter(({ name, servers }) =>
     new RegExp(values.only).test(`${name}, servers: ${servers}`),
   );

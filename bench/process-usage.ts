@@ -1,6 +1,7 @@
 /** The resource usage of processes since they started, as Linux reports it; NaN if unavailable. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const MICROSECONDS_PER_TICK = 10_000;
 
@@ -53,6 +54,18 @@ export function threadUsageSince(
   return [...threadUsageOf(pids)].map(([id, usage]) => {
     return { ...usage, processorUs: usage.processorUs - (before.get(id)?.processorUs ?? 0) };
   });
+}
+
+/** Waits, and returns the CPU time of these processes on average, in ms for each second. */
+export async function idleMsPerSecond(pids: readonly number[], ms: number): Promise<number> {
+  const before = threadUsageOf(pids);
+  await sleep(ms);
+  const us = threadUsageSince(before, pids).reduce((sum, one) => sum + one.processorUs, 0);
+  return us / ms / pids.length;
+}
+
+export function residentBytesOf(pid: number): number {
+  return 1024 * Number(/^VmRSS:\s*(\d+)/m.exec(textOf(`/proc/${pid}/status`))?.[1]);
 }
 
 /** Returns user plus kernel CPU time: fields 14 and 15 of proc_pid_stat(5). */

@@ -4,9 +4,20 @@
 
 import { type JuteWriter, OPEN_ACL_UNSAFE, OpCode, writeAclVector } from '@zabra/protocol';
 import type { Crowd, Target } from './crowd.ts';
+import type { Op } from './frames.ts';
 import type { Shape } from './load-connection.ts';
 import { ReconnectStorm } from './reconnect-storm.ts';
+import * as clickhouse from './rivals/clickhouse.ts';
+import * as keyValues from './rivals/key-values.ts';
 import { WatchFanOut } from './watch-fan-out.ts';
+
+/** What a workload needs beyond the common znodes. Each data set gets new servers. */
+export interface DataSet {
+  readonly name: string;
+  readonly requests: () => Iterable<Op>;
+  /** The number of keys that a key-value store needs instead. */
+  readonly keyCount: number;
+}
 
 export interface BenchShape {
   readonly name: string;
@@ -15,7 +26,10 @@ export interface BenchShape {
   /** Bytes of data that one operation writes; 0 for reads. */
   readonly payloadBytes: number;
   /** The minimum target ratio of Zabra's throughput to each other system's. */
-  readonly wanted: { readonly apache?: number; readonly limit?: number };
+  readonly wanted: { readonly apache?: number; readonly limit?: number; readonly etcd?: number };
+  readonly data?: DataSet;
+  /** The same workload for a key-value store, if it can run it. */
+  readonly keys?: { readonly workload: keyValues.KeyWorkload; readonly valueBytes: number };
   /** The workload uses TLS even without `--tls`. */
   readonly isTls?: true;
   /** The requests of each connection, or a function that connects clients that work together. */
@@ -47,23 +61,6 @@ function createSequential(w: JuteWriter, _n: number): void {
   w.bytes(SMALL);
   writeAclVector(w, OPEN_ACL_UNSAFE);
   w.int(2);
-}
-
-const MULTI_PARTS = 8;
-
-function multi(w: JuteWriter, n: number): void {
-  const header = (type: number, isDone: boolean): void => {
-    w.int(type);
-    w.bool(isDone);
-    w.int(-1);
-  };
-  for (let part = 0; part < MULTI_PARTS; part++) {
-    header(OpCode.setData, false);
-    w.string(PATHS[(n * MULTI_PARTS + part) % KEYS] as string);
-    w.bytes(SMALL);
-    w.int(-1);
-  }
-  header(-1, true);
 }
 
 /** Encodes the setup requests of a run, which create the root and then the keys. */
@@ -121,15 +118,14 @@ const APPLICATION_SHAPES: readonly BenchShape[] = [
     payloadBytes: 0,
     shape: (target, count) => WatchFanOut.connect(target, count, pathOf(0), KIB),
   },
-  { name: 'reads 200 x 1, 1 KiB, TLS', ...ALONE, isTls: true, ...reads(200, 1) },
-  { name: 'writes 200 x 1, 1 KiB, TLS', ...ALONE, isTls: true, ...writes(200, 1) },
   {
-    name: 'multis 60 x 1, 8 x 100 B',
-    ...THREE,
-    connections: 60,
-    payloadBytes: MULTI_PARTS * SMALL.length,
-    shape: { opcode: OpCode.multi, writeBody: multi, outstanding: 1 },
+    name: 'reads 200 x 1, 1 KiB, TLS',
+    servers: 1,
+    wanted: { apache: 1.5 },
+    isTls: true,
+    ...reads(200, 1),
   },
+  { name: 'writes 200 x 1, 1 KiB, TLS', ...ALONE, isTls: true, ...writes(200, 1) },
   {
     name: 'storm of 2,000 reconnections, TLS',
     ...THREE,
@@ -140,16 +136,66 @@ const APPLICATION_SHAPES: readonly BenchShape[] = [
   },
 ];
 
+const CLICKHOUSE = {
+  servers: 3,
+  wanted: { apache: 3 },
+  data: { name: 'ClickHouse', requests: clickhouse.createParents, keyCount: 0 },
+} as const;
+
+function keyShape(name: string, keyCount: number, workload: keyValues.KeyWorkload): BenchShape {
+  const valueBytes = keyValues.VALUE_BYTES;
+  return {
+    name: `${name} 12 x 50, ${valueBytes} B`,
+    servers: 3,
+    wanted: { apache: 8, etcd: 2 },
+    connections: 12,
+    payloadBytes: valueBytes,
+    data: { name: `${keyCount} keys`, requests: () => keyValues.createKeys(keyCount), keyCount },
+    keys: { workload, valueBytes },
+    shape: { scripts: () => keyValues.scriptsOf(workload), outstanding: 50 },
+  };
+}
+
+/** The workloads that other coordinators publish. An INSERT is two operations. */
+export const RIVAL_SHAPES: readonly BenchShape[] = [
+  {
+    name: 'ClickHouse INSERT 60 x 1',
+    ...CLICKHOUSE,
+    connections: 60,
+    payloadBytes: clickhouse.INSERT_BYTES,
+    shape: { scripts: clickhouse.insertScripts, outstanding: 1 },
+  },
+  {
+    name: 'ClickHouse mix 64 x 1',
+    ...CLICKHOUSE,
+    connections: 64,
+    payloadBytes: clickhouse.MIX_VALUE_BYTES_MAX / 2,
+    shape: { scripts: clickhouse.mixScripts, outstanding: 1 },
+  },
+  keyShape('inserts', 0, keyValues.inserts),
+  keyShape('YCSB A', keyValues.YCSB_KEY_COUNT, keyValues.ycsb(50)),
+  keyShape('YCSB B', keyValues.YCSB_KEY_COUNT, keyValues.ycsb(95)),
+  { ...keyShape('YCSB C', keyValues.YCSB_KEY_COUNT, keyValues.ycsb(100)), payloadBytes: 0 },
+];
+
 /** The workloads of `--ceiling`. */
 export const CEILING_SHAPES: readonly BenchShape[] = [
   { ...WRITES, ...THREE },
   ...APPLICATION_SHAPES,
+  ...RIVAL_SHAPES,
 ];
 
 export const FULL_SHAPES: readonly BenchShape[] = [
   ...QUICK_SHAPES,
   { name: 'creates 12 x 50, 100 B', servers: 3, wanted: { apache: 4 }, ...creates(12, 50) },
   { name: 'reads 60 x 1, 1 KiB', servers: 3, wanted: { apache: 2 }, ...reads(60, 1) },
-  { name: 'writes 1 x 1, 1 KiB', servers: 3, wanted: { apache: 1.4 }, ...writes(1, 1) },
+  {
+    name: 'writes 1 x 1, 1 KiB',
+    servers: 3,
+    wanted: { apache: 1.4 },
+    ...writes(1, 1),
+    keys: { workload: keyValues.updates(KEYS), valueBytes: KIB.length },
+  },
   ...APPLICATION_SHAPES,
+  ...RIVAL_SHAPES,
 ];

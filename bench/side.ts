@@ -14,8 +14,9 @@ import { PLAIN } from './conditions.ts';
 import type { Crowd, Work } from './crowd.ts';
 import { median, quantile } from './figures.ts';
 import { LoadConnection, type Shape } from './load-connection.ts';
+import { Pipeline } from './pipeline.ts';
 import { threadUsageOf, threadUsageSince, type ThreadUsage, usageOf } from './process-usage.ts';
-import { type BenchShape, createKey, KEYS } from './shapes.ts';
+import { type BenchShape, createKey, type DataSet, KEYS } from './shapes.ts';
 
 export interface Slice {
   /** All operations, including those that were still in flight at the end. */
@@ -87,6 +88,12 @@ export class Side<Ensemble extends Servers = Servers> {
     return new Side(ensemble);
   }
 
+  async fill(data: DataSet): Promise<void> {
+    const pipeline = await Pipeline.open(this.ensemble.servers.at(-1)?.clientPort as number);
+    for (const request of data.requests()) await pipeline.prepare([request])();
+    await pipeline.close();
+  }
+
   async connect(count: number, shape?: BenchShape['shape']): Promise<void> {
     const plainPorts = this.ensemble.servers.map(({ clientPort }) => clientPort);
     const { ports = plainPorts, ca } = this.#secure ?? {};
@@ -95,8 +102,9 @@ export class Side<Ensemble extends Servers = Servers> {
       this.#crowd = await shape(target, count);
       return;
     }
+    const nextScript = shape !== undefined && 'scripts' in shape ? shape.scripts() : null;
     for (let index = 0; index < count; index++) {
-      const connection = new LoadConnection();
+      const connection = new LoadConnection(nextScript?.());
       await connection.open(ports[index % ports.length] as number, ca);
       this.#connections.push(connection);
     }

@@ -6,7 +6,7 @@ cd "$(dirname "$0")/.."
 
 # The name, the source in bench/, and what it measures. The first is the default.
 BENCHMARKS='throughput macro rates, latency and CPU time beside Apache and the limit of the runtime
-breadth breadth/main the CPU time of each kind of request at two sizes, beside Apache
+breadth breadth/main the cost of each request, report and command at two sizes, beside Apache
 failover failover the pause in writes after a kill or a planned stop of the leader
 crashes crashes what Curator and kazoo notice of a killed leader
 network network what clients notice of network faults (root)

@@ -1,106 +1,54 @@
 /**
- * Measures the CPU time that a standalone server spends on each kind of request and on four-letter
- * words, beside Apache ZooKeeper 3.9.5. Each row runs at two sizes, on four pipelined connections.
- * The JVM's compiler and collector threads are not counted, which favors Apache.
+ * Measures the cost of each feature at two sizes, beside Apache ZooKeeper 3.9.5 or its tool, and
+ * prints the rows with the worst ratio first.
  *
- *   npm run bench -- breadth
- *     --only TEXT        the rows whose name matches this regular expression
- *     --rounds N (3)     each figure is the median of these, after one round of warm-up
- *     --seconds N (1)    the length of a round
+ *   npm run bench -- breadth [GROUP...]     requests, trees, commands, client (default: all)
+ *     --only PATTERN       the rows whose name matches this regular expression; N is the size
+ *     --rounds N (3)       each figure is the median of these
+ *     --seconds S (0.5)    the length of a round that repeats requests
+ *     --warm-up S (8)      seconds of unmeasured requests on each newly started server
+ *     --out FILE           also writes the table, as Markdown
  */
 
+import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { TestEnsemble } from '../../test/integration/process/ensemble.ts';
-import { askWord } from '../../test/integration/process/four-letter-word.ts';
-import type { ServerKind, ServerProcess } from '../../test/integration/process/server-process.ts';
-import { median, numberOf } from '../figures.ts';
-import { threadUsageOf, threadUsageSince } from '../process-usage.ts';
-import { create, encode } from './frames.ts';
-import { Pipeline } from './pipeline.ts';
-import { ROWS, type Row } from './rows.ts';
+import { numberOf } from '../figures.ts';
+import { sweepClientLibrary } from './client-library.ts';
+import { sweepCommands } from './commands.ts';
+import { sweepLargeTrees } from './large-trees.ts';
+import { sweepRequests } from './requests.ts';
+import { Sweep } from './sweep.ts';
 
-const CONNECTION_COUNT = 4;
-const GROWTH = 10;
-/** Each connection has this many small cycles in flight, or about this many bytes. */
-const CYCLE_COUNT_MAX = 25;
-const BATCH_BYTES = 64 * 1024;
+const GROUPS = new Map([
+  ['requests', sweepRequests],
+  ['trees', sweepLargeTrees],
+  ['commands', sweepCommands],
+  ['client', sweepClientLibrary],
+]);
 
-const { values } = parseArgs({
+const { values, positionals } = parseArgs({
   options: {
     only: { type: 'string', default: '' },
     rounds: { type: 'string', default: '3' },
-    seconds: { type: 'string', default: '1' },
+    seconds: { type: 'string', default: '0.5' },
+    'warm-up': { type: 'string', default: '8' },
+    out: { type: 'string' },
   },
+  allowPositionals: true,
 });
-const roundCount = numberOf('--rounds', values.rounds, 1);
-const roundMs = 1000 * numberOf('--seconds', values.seconds, 0.1);
-let rootCount = 0;
+const sweep = new Sweep({
+  only: new RegExp(values.only),
+  roundCount: numberOf('--rounds', values.rounds, 1),
+  roundMs: 1000 * numberOf('--seconds', values.seconds, 0.1),
+  warmUpMs: 1000 * numberOf('--warm-up', values['warm-up'], 0),
+});
+const names = [...GROUPS.keys()];
+const groups = (positionals.length > 0 ? positionals : names).map((name) => {
+  const group = GROUPS.get(name);
+  if (group !== undefined) return group;
+  throw new Error(`Cannot measure: the group is "${name}", expected one of ${names.join(', ')}`);
+});
 
-/** Runs some cycles, and resolves with their number. */
-type Batch = () => Promise<number>;
-
-async function batchOf(row: Row, size: number, pipeline: Pipeline, port: number): Promise<Batch> {
-  const root = `/breadth-${rootCount++}`;
-  await pipeline.prepare([create(root), ...(row.setUp?.(root, size) ?? [])])();
-  const { cycle } = row;
-  if (typeof cycle === 'string') return () => askWord(port, cycle).then(() => 1);
-  const ops = cycle(root, size);
-  const count = Math.min(CYCLE_COUNT_MAX, Math.ceil(BATCH_BYTES / encode(ops).length));
-  const send = pipeline.prepare(Array.from({ length: count }, () => ops).flat());
-  return () => send().then(() => count);
-}
-
-/** The CPU time of one cycle, in microseconds. */
-async function roundUs({ pid }: ServerProcess, batches: readonly Batch[]): Promise<number> {
-  const before = threadUsageOf([pid]);
-  const untilMs = performance.now() + roundMs;
-  let count = 0;
-  const repeat = async (batch: Batch): Promise<void> => {
-    while (performance.now() < untilMs) {
-      const doneCount = await batch();
-      count += doneCount;
-    }
-  };
-  await Promise.all(batches.map(repeat));
-  const threads = threadUsageSince(before, [pid]).filter(({ isJvmService }) => !isJvmService);
-  return threads.reduce((sum, { processorUs }) => sum + processorUs, 0) / count;
-}
-
-async function costUs(server: ServerProcess, row: Row, size: number): Promise<number> {
-  const port = server.clientPort;
-  const pipelines = await Promise.all(
-    Array.from({ length: CONNECTION_COUNT }, () => Pipeline.open(port)),
-  );
-  const batches = await Promise.all(pipelines.map((one) => batchOf(row, size, one, port)));
-  const rounds: number[] = [];
-  while (rounds.length <= roundCount) rounds.push(await roundUs(server, batches));
-  await Promise.all(pipelines.map((one) => one.close()));
-  return median(rounds.slice(1));
-}
-
-async function withServer(kind: ServerKind, use: (server: ServerProcess) => Promise<void>) {
-  await TestEnsemble.run({ kinds: [kind] }, async (ensemble) => {
-    await ensemble.start();
-    await use(ensemble.servers[0] as ServerProcess);
-  });
-}
-
-async function sweep(zabra: ServerProcess, apache: ServerProcess): Promise<void> {
-  const round = (value: number): number => Number(value.toPrecision(3));
-  const results = [];
-  for (const row of ROWS.filter(({ name }) => new RegExp(values.only).test(name))) {
-    let smallUs = 0;
-    for (const size of [row.size, GROWTH * row.size]) {
-      const name = row.name.replaceAll(/\bN\b/g, `${size}`);
-      process.stderr.write(`${name}\n`);
-      const [us, apacheUs] = [await costUs(zabra, row, size), await costUs(apache, row, size)];
-      const costs = { 'Zabra, µs': round(us), 'Apache, µs': round(apacheUs) };
-      const growth = smallUs === 0 ? {} : { 'growth for 10 times the size': round(us / smallUs) };
-      results.push([name, { ...costs, ratio: round(us / apacheUs), ...growth }] as const);
-      smallUs = us;
-    }
-  }
-  console.table(Object.fromEntries(results.sort(([, a], [, b]) => b.ratio - a.ratio)));
-}
-
-await withServer('zabra', (zabra) => withServer('apache-3.9.5', (apache) => sweep(zabra, apache)));
+for (const group of groups) await group(sweep);
+process.stdout.write(sweep.table());
+if (values.out !== undefined) writeFileSync(values.out, sweep.table());

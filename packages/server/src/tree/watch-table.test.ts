@@ -285,7 +285,7 @@ test('WatchTable equals the two naive tables after any operations', async () => 
         assert.equal(table.dataWatchCount, naive.size(naive.data));
         assert.equal(table.childWatchCount, naive.size(naive.child));
         const dataPaths = new Set<string>();
-        table.forEachWatch((one, _, modes) => modes !== CHILD && dataPaths.add(one));
+        table.forEachWatch((one, _, found) => found !== CHILD && dataPaths.add(one));
         assert.equal(table.report().pathCount, dataPaths.size);
       }
       let count = 0;

@@ -1,4 +1,4 @@
-/** Encodes the requests of the sweep. Every request has the xid 1, except where one is reserved. */
+/** Encodes requests. Every request has the xid 1, except where one is reserved. */
 
 import {
   type Acl,
@@ -17,6 +17,10 @@ export interface Op {
 }
 
 type Field = string | number | boolean | Uint8Array | readonly string[];
+
+const ZEROS = new Uint8Array(1 << 20);
+/** The type of a multi's first result follows the header of the reply. */
+const BODY_AT = 16;
 
 /** A request whose body is these fields, in order. */
 export function op(opcode: number, ...fields: readonly Field[]): Op {
@@ -40,11 +44,18 @@ export function create(
   flags: number = CreateMode.PERSISTENT,
   acl: readonly Acl[] = OPEN_ACL_UNSAFE,
 ): Op {
-  const request = { path, data: new Uint8Array(bytes), acl, flags };
+  const request = { path, data: ZEROS.subarray(0, bytes), acl, flags };
   return { opcode: OpCode.create, write: (w) => writeCreateRequest(w, request) };
 }
 
 export const remove = (path: string): Op => op(OpCode.delete, path, -1);
+
+export function setData(path: string, bytes: number): Op {
+  return op(OpCode.setData, path, ZEROS.subarray(0, bytes), -1);
+}
+
+/** Whether the reply at `at`, which is to a multi, reports a failure. */
+export const isFailedMulti = (view: DataView, at: number) => view.getInt32(at + BODY_AT) === -1;
 
 export function multi(ops: readonly Op[], opcode: number = OpCode.multi): Op {
   const write = (w: JuteWriter): void => {

@@ -2,20 +2,20 @@
 
 import { connect, type Socket } from 'node:net';
 import { OpCode, Xid } from '@zabra/protocol';
-import { FrameSplitter, openSession } from '../raw-session.ts';
-import { encode, type Op, op } from './frames.ts';
+import { encode, isFailedMulti, type Op, op } from './frames.ts';
+import { FrameSplitter, openSession, type Session } from './raw-session.ts';
 
 const ERROR_AT = 12;
-/** The type of a multi's first result follows the header. It is -1 if the multi has failed. */
-const BODY_AT = 16;
 
 export class Pipeline {
+  readonly session: Session;
   readonly #socket: Socket;
   #missingCount = 0;
   #isMulti = false;
   #waiting = Promise.withResolvers<void>();
 
-  private constructor(socket: Socket) {
+  private constructor(socket: Socket, session: Session) {
+    this.session = session;
     const frames = new FrameSplitter();
     this.#socket = socket;
     socket.on('data', (chunk: Buffer) => frames.push(chunk, (view, at) => this.#onReply(view, at)));
@@ -23,10 +23,9 @@ export class Pipeline {
     socket.on('end', () => this.#waiting.reject(new Error('The server closed the connection')));
   }
 
-  static async open(port: number): Promise<Pipeline> {
+  static async open(port: number, session?: Session): Promise<Pipeline> {
     const socket = connect({ host: '127.0.0.1', port, noDelay: true });
-    await openSession(socket);
-    return new Pipeline(socket);
+    return new Pipeline(socket, await openSession(socket, session));
   }
 
   /** Returns a function that sends these requests, and resolves with their last reply. */
@@ -44,13 +43,18 @@ export class Pipeline {
 
   async close(): Promise<void> {
     await this.prepare([op(OpCode.closeSession)])();
+    this.disconnect();
+  }
+
+  /** Leaves the session open. */
+  disconnect(): void {
     this.#socket.destroy();
   }
 
   #onReply(view: DataView, at: number): void {
     if (view.getInt32(at) === Xid.NOTIFICATION) return;
     const code = view.getInt32(at + ERROR_AT);
-    if (code !== 0 || (this.#isMulti && view.getInt32(at + BODY_AT) === -1)) {
+    if (code !== 0 || (this.#isMulti && isFailedMulti(view, at))) {
       this.#waiting.reject(new Error(`A request failed with the code ${code}`));
     } else if (--this.#missingCount === 0) this.#waiting.resolve();
   }
