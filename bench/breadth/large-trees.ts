@@ -1,11 +1,8 @@
 /** Measures the start, reports, snapshots, synchronization and idle members on a large tree. */
 
+import { hash } from 'node:crypto';
 import { rmSync } from 'node:fs';
-import {
-  AS_SUPER_USER,
-  SUPER_USER,
-  type TestEnsemble,
-} from '../../test/integration/process/ensemble.ts';
+import type { TestEnsemble } from '../../test/integration/process/ensemble.ts';
 import { askWord } from '../../test/integration/process/four-letter-word.ts';
 import { idleMsPerSecond, residentBytesOf } from '../process-usage.ts';
 import { directoryOf, secondsToStart, writeSnapshot } from '../stored-tree.ts';
@@ -20,7 +17,15 @@ interface Row extends Omit<Subject, 'size'> {
 const ZNODE_COUNT = 100_000;
 const START_MS = 300_000;
 const IDLE_MS_MIN = 2000;
-const OPTIONS = { withAdmin: true, extra: [SUPER_USER, 'admin.rateLimiterIntervalInMS=0'] };
+/** Apache refuses a header whose password has spaces, as that of the tests does. */
+const LOGIN = 'super:password';
+const OPTIONS = {
+  withAdmin: true,
+  extra: [
+    `DigestAuthenticationProvider.superDigest=super:${hash('sha1', LOGIN, 'base64')}`,
+    'admin.rateLimiterIntervalInMS=0',
+  ],
+};
 
 async function get(url: string, headers: Record<string, string> = {}): Promise<number> {
   const response = await fetch(url, { headers });
@@ -63,7 +68,7 @@ const STANDALONE: readonly Row[] = [
     return () => get(firstOf(ensemble).kind === 'zabra' ? own : commandUrl(ensemble, 'monitor'));
   }),
   report('AdminServer snapshot', (ensemble) => {
-    return () => get(commandUrl(ensemble, 'snapshot'), AS_SUPER_USER);
+    return () => get(commandUrl(ensemble, 'snapshot'), { Authorization: `digest ${LOGIN}` });
   }),
 ];
 

@@ -46,6 +46,8 @@ export class WatchTable {
    * of such a length are looked up, because hashing every ancestor of a deep path is quadratic.
    */
   readonly #recursiveLengths = new Set<number>();
+  /** The number of watchers so far. Unlike their own numbers, it never repeats. */
+  #addedCount = 0;
   #firing = 0;
   #notified: number[] = [];
 
@@ -113,6 +115,11 @@ export class WatchTable {
     } else {
       this.#setModes(edge, this.#records.modes(edge) | mode);
     }
+  }
+
+  /** Announces that the watcher is about to have this many watches. */
+  reserve(watcherId: number, count: number): void {
+    (this.#entries.get(watcherId) ?? this.#addEntry(watcherId)).edges.reserve(count);
   }
 
   /** Whether the watcher has a watch of this `WatcherType` on exactly this path. */
@@ -367,7 +374,12 @@ export class WatchTable {
 
   #addEntry(id: number): WatcherEntry {
     const slot = this.#freeSlots.pop() ?? this.#slots.length;
-    const entry = { id, slot, edges: new WatcherEdges(this.#records, id), notifiedBy: 0 };
+    const entry = {
+      id,
+      slot,
+      edges: new WatcherEdges(this.#records, ++this.#addedCount),
+      notifiedBy: 0,
+    };
     this.#slots[slot] = entry;
     this.#entries.set(id, entry);
     return entry;

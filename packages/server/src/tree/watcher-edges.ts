@@ -79,6 +79,12 @@ export class WatcherEdges {
     this.#size++;
   }
 
+  /** Makes room for this many edges in one step. Growing to that size would move each five times. */
+  reserve(count: number): void {
+    const slotCount = Math.ceil((count * LOAD_DENOMINATOR) / LOAD_NUMERATOR);
+    if (slotCount > this.#slots.length) this.#resize(slotCount);
+  }
+
   /** The edge must be in the table, and its record must still be intact. */
   remove(edge: number): void {
     const path = this.#records.pathOf(edge);

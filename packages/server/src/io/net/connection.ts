@@ -298,16 +298,18 @@ export class Connection {
 
   #write(sink: Writable): void {
     const { bytes } = this.output;
-    const isBehind = sink.writableLength > 0;
-    // While the socket has a backlog, queued bytes are held in buffers of their exact size.
-    const chunk = isBehind
+    // While the socket has a backlog, queued bytes are held in buffers of their exact size. A TLS
+    // write never completes at once, so lending would replace the buffer for every small reply.
+    const isSmallTls = sink !== this.#socket && bytes.position < BATCH_BYTES;
+    const isCopied = sink.writableLength > 0 || isSmallTls;
+    const chunk = isCopied
       ? Buffer.from(bytes.buffer.subarray(0, bytes.position))
       : Buffer.from(bytes.buffer.buffer, bytes.buffer.byteOffset, bytes.position);
     bytes.reset();
     sink.write(chunk, this.#onWritten);
     const unsentBytes = sink.writableLength;
     this.output.unsentBytes = unsentBytes;
-    const isLent = !isBehind && unsentBytes > 0;
+    const isLent = !isCopied && unsentBytes > 0;
     if (isLent) renewBuffer(this.output);
   }
 

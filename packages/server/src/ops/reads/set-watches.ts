@@ -48,6 +48,7 @@ function read(c: ReadContext, lists: readonly Restore[]): number {
   c.isOutOfMemory =
     count > 0 && !(hasBuffer && database.admitsWatches(watcher.watcherId, bytes, count));
   if (c.isOutOfMemory) return ErrorCode.OK;
+  database.watches.reserve(watcher.watcherId, count);
   r.reset(request.buffer, listsStart, request.end);
   for (const restore of lists) {
     let left = r.count(PATH_BYTES_MIN);

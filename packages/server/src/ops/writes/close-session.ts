@@ -68,16 +68,11 @@ function prepareLarge(p: PrepareContext): number {
 function ephemeralsOf(p: PrepareContext): PendingNode[] {
   const { sessionHi, sessionLo, pending } = p;
   const doomed: PendingNode[] = [];
-  const listed = new Set<string>();
   p.database.tree.forEachEphemeral(sessionHi, sessionLo, (path) => {
     const node = pending.find(path);
-    if (node === null || node.ownerHi !== sessionHi || node.ownerLo !== sessionLo) return;
-    listed.add(path);
-    doomed.push(node);
+    if (node !== null && !node.held) doomed.push(node);
   });
-  pending.forEachOwned(sessionHi, sessionLo, (node) => {
-    if (!listed.has(node.path)) doomed.push(node);
-  });
+  pending.forEachOwned(sessionHi, sessionLo, (node) => doomed.push(node));
   // Sort, so that the same history gives the same bytes, however much of it is committed.
   return doomed.sort((a, b) => (a.path < b.path ? -1 : 1));
 }
