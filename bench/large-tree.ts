@@ -88,7 +88,7 @@ async function measureStart(server: ServerProcess): Promise<void> {
     }
     const [seconds, apacheSeconds] = [median(ours), median(theirs)];
     const rate = `${Math.round(znodeCount / seconds)} znodes a second`;
-    const ratio = `${(seconds / apacheSeconds).toFixed(2)} of Apache's ${apacheSeconds.toFixed(2)} s`;
+    const ratio = `${(seconds / apacheSeconds).toFixed(2)} of Apache's time`;
     console.log(`median: ${seconds.toFixed(2)} s, ${rate}, ${ratio}`);
   });
 }

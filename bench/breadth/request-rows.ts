@@ -1,4 +1,4 @@
-/** Lists the requests of the sweep. A cycle leaves the tree as it found it, so it can be repeated. */
+/** Lists the requests of the sweep. A cycle leaves the tree as it found it, so it can repeat. */
 
 import { type Acl, CreateMode, OPEN_ACL_UNSAFE, OpCode, Perms, Xid } from '@zabra/protocol';
 import { askWord } from '../../test/integration/process/four-letter-word.ts';

@@ -25,7 +25,7 @@ export async function withEnsembles(
   });
 }
 
-/** Repeats all batches at once. Returns the CPU time of one cycle, without the JVM's own threads. */
+/** Repeats all batches at once. Returns one cycle's CPU time, without the JVM's own threads. */
 export async function cycleUs(pid: number, batches: readonly Batch[], ms: number): Promise<number> {
   const before = threadUsageOf([pid]);
   const untilMs = performance.now() + ms;

@@ -79,7 +79,7 @@ export class WatcherEdges {
     this.#size++;
   }
 
-  /** Makes room for this many edges in one step. Growing to that size would move each five times. */
+  /** Makes room for this many edges at once. Growing to that size moves each five times. */
   reserve(count: number): void {
     const slotCount = Math.ceil((count * LOAD_DENOMINATOR) / LOAD_NUMERATOR);
     if (slotCount > this.#slots.length) this.#resize(slotCount);
