@@ -8,7 +8,6 @@ import { type HostPort, parseHostPort } from '@zabra/protocol';
 import type { Command } from 'commander';
 import type { LoadOptions } from '../../offline/backup/snapshot-backup.ts';
 import { parseMoment } from '../../offline/cut.ts';
-import { useMemberLogin } from '../container/k8s/pod-logins.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
 import { endWith, EXIT_FAILED, print, printToStderr } from '../terminal/exit.ts';
 import { parseCount, parseSeconds, refuse } from '../terminal/quantities.ts';
@@ -16,8 +15,8 @@ import { ACCEPT_INEXACT_OPTION, CONFIG_OPTION, withSession } from '../terminal/s
 import { withCounters } from '../tree/counter-options.ts';
 import { rethrowWithAdvice } from '../../subtree/failure.ts';
 import { describe } from './description.ts';
-import { type RestoreFlags, restore } from './restoring.ts';
-import { type SaveFlags, save } from './saving.ts';
+import type { RestoreFlags } from './restoring.ts';
+import type { SaveFlags } from './saving.ts';
 import { verify } from './verifying.ts';
 
 type Typed<Flags> = Omit<Flags, 'moment'> & { readonly at?: string };
@@ -96,7 +95,7 @@ function addRestore(program: Command): void {
         'backup. Without --yes, the changes are only shown',
     )
     .action((from: string, to: string, flags: Typed<RestoreFlags>) =>
-      run(() => restore(from, to, withParsed(flags))),
+      run(async () => (await import('./restoring.ts')).restore(from, to, withParsed(flags))),
     );
 }
 
@@ -128,11 +127,14 @@ function addSave(program: Command): void {
       600,
     )
     .action((from: string, to: string, flags: Typed<SaveFlags>, command: Command) =>
-      run(() => {
+      run(async () => {
         for (const key of flags.schedule === undefined ? ['keep', 'metrics'] : []) {
           if (command.getOptionValueSource(key) !== 'cli') continue;
           printToStderr(`Ignoring --${key}: it applies only with --schedule`);
         }
+        // Only this command needs the HTTP server and the YAML parser, which are slow to load.
+        const { save } = await import('./saving.ts');
+        const { useMemberLogin } = await import('../container/k8s/pod-logins.ts');
         const all = { ...withParsed(flags), ...useMemberLogin(process.env) };
         return save(from, to, all, to === '-' ? printToStderr : print);
       }),
