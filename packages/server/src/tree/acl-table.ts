@@ -29,6 +29,7 @@ export class AclTable {
   #lastId = 0;
   #textBytes = 0;
   #entryCount = 0;
+  #addedCount = 0;
 
   /** The number of lists in use. */
   get size(): number {
@@ -43,6 +44,11 @@ export class AclTable {
   /** The total number of entries in all lists. */
   get entryCount(): number {
     return this.#entryCount;
+  }
+
+  /** How many lists have ever been added. */
+  get addedCount(): number {
+    return this.#addedCount;
   }
 
   /** Returns undefined if the list was missing from a damaged snapshot. */
@@ -121,6 +127,7 @@ export class AclTable {
 
   #newId(acl: readonly Acl[] | undefined): number {
     const id = this.#free.pop() ?? this.#acls.length;
+    this.#addedCount++;
     this.#acls[id] = acl;
     this.#counts[id] = 0;
     return id;

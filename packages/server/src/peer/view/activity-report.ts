@@ -58,13 +58,14 @@ const TEXTS = [new WeakMap<ActivityWindow, string>(), new WeakMap<ActivityWindow
 export function activityText(
   window: ActivityWindow,
   showsPaths: boolean,
-  view: Pick<ListView, 'providers' | 'showsPath'>,
+  view: Pick<ListView, 'providers' | 'pathFilter'>,
 ): string {
   const texts = TEXTS[Number(showsPaths)];
+  const showsPath = view.pathFilter();
   const known = texts?.get(window);
   if (known !== undefined) return known;
   const samples = mergedSamples(window.samples).map((one) => {
-    return showsPaths && !view.showsPath(one.path) ? { ...one, path: '' } : one;
+    return showsPaths && !showsPath(one.path) ? { ...one, path: '' } : one;
   });
   const report = activityReport({ ...window, samples }, showsPaths, view.providers);
   const text = `${JSON.stringify(report)}\n`;

@@ -12,7 +12,7 @@ import type { ClientConnection } from '../clients/client-connection.ts';
 import type { Clients } from '../clients/clients.ts';
 import type { SessionTracker } from '../clients/session-tracker.ts';
 import type { ServerContext } from '../context/server-context.ts';
-import { showsPath } from './name-privacy.ts';
+import { pathFilter } from './name-privacy.ts';
 
 type Server = Pick<ServerContext, 'config' | 'nowMs' | 'state' | 'wallMs'>;
 
@@ -79,8 +79,9 @@ export class ListView {
     return this.#server.state.database.tree;
   }
 
-  showsPath(path: string): boolean {
-    return showsPath(this.#server, path);
+  /** For one report: whether it may show a path. */
+  pathFilter(): (path: string) => boolean {
+    return pathFilter(this.#server);
   }
 
   get dataWatchCount(): number {

@@ -7,6 +7,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AddWatchMode, OPEN_ACL_UNSAFE, OpCode } from '@zabra/protocol';
+import { setAclBody } from '../../ops/state-fixture.test-kit.ts';
 import { DataTree } from '../../tree/data-tree.ts';
 import { SessionTable } from '../../tree/session-table.ts';
 import { WatchMode } from '../../tree/watch-mode.ts';
@@ -311,6 +312,25 @@ describe('a long answer', () => {
     fixture.nowMs += 200;
     fixture.turn();
     assert.ok(lineCount() > 1000, `${lineCount()} lines`);
+  });
+
+  it('hides the remaining names when an ACL closes their parent meanwhile', () => {
+    const fixture = new ServerFixture();
+    const { watches } = fixture.server.state.database;
+    const client = fixture.client();
+    const { id } = client.connection;
+    for (let index = 0; index < COUNT; index++) watches.add(pathOf(index), id, WatchMode.DATA);
+    const asker = fixture.connect();
+    asker.sendRaw(Buffer.from('wchc'));
+    for (let count = 0; count < 3; count++) fixture.turn();
+    client.request(
+      1,
+      OpCode.setACL,
+      setAclBody('/', [{ perms: 31, scheme: 'ip', id: '10.0.0.1' }]),
+    );
+    fixture.run();
+    const { length } = Buffer.from(asker.raw()).toString().split('\n');
+    assert.ok(length > 10 && length < COUNT / 10, `${length} lines`);
   });
 
   it('stops when its client disconnects', () => {

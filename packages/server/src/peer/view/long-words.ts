@@ -39,6 +39,7 @@ export function* cons(view: LongWordView): Pieces {
 }
 
 export function* dump(view: LongWordView): Pieces {
+  const showsPath = view.pathFilter();
   yield 'SessionTracker dump:\n';
   const { localTracker: local, sessionTracker: tracker } = view;
   if (local !== null) {
@@ -52,7 +53,7 @@ export function* dump(view: LongWordView): Pieces {
   for (const [hi, lo] of view.tree.ephemeralOwners()) {
     yield `0x${int64Hex(hi, lo)}:\n`;
     for (const path of view.tree.ephemeralsOf(hi, lo)) {
-      yield view.showsPath(path) ? `\t${pathText(path)}\n` : '';
+      yield showsPath(path) ? `\t${pathText(path)}\n` : '';
     }
   }
   yield 'Connections dump:\nConnections ';
@@ -71,11 +72,12 @@ export function* wchs(view: LongWordView): Pieces {
 }
 
 export function* wchc(view: LongWordView): Pieces {
+  const showsPath = view.pathFilter();
   const report = view.watchReport();
   for (const id of report.watcherIds()) {
     let isNamed = false;
     for (const path of report.pathsOf(id, VALUE_BYTES_MAX)) {
-      const isShown = path !== null && view.showsPath(path);
+      const isShown = path !== null && showsPath(path);
       if (isShown && !isNamed) yield `${sessionName(view.connection(id))}\n`;
       isNamed ||= isShown;
       yield isShown ? `\t${pathText(path)}\n` : '';
@@ -85,10 +87,11 @@ export function* wchc(view: LongWordView): Pieces {
 }
 
 export function* wchp(view: LongWordView): Pieces {
+  const showsPath = view.pathFilter();
   for (const { seen, paths } of view.watchReport().watchedPaths(VALUE_BYTES_MAX)) {
     yield* pauses(seen - paths.length);
     for (const { path, watcherIds } of paths) {
-      if (!view.showsPath(path)) {
+      if (!showsPath(path)) {
         yield '';
         continue;
       }

@@ -49,6 +49,19 @@ function nearestAncestor(nodes: NodeStore, path: string): number {
   return nearest;
 }
 
+/**
+ * Returns `showsPath` for a long report. While no ACL hides anything, it looks up no path, which
+ * saves a third of the time of `wchc`.
+ */
+export function pathFilter(server: Server): (path: string) => boolean {
+  const { acls } = server.state.database.tree;
+  const openCount = showsAllPaths(server) ? acls.addedCount : -1;
+  return (path) => {
+    const isOpen = server.state.database.tree.acls === acls && acls.addedCount === openCount;
+    return isOpen || showsPath(server, path);
+  };
+}
+
 export function showsAllPaths({ config, state: { database } }: Server): boolean {
   if (config.publicZnodeNames) return true;
   let isReadable = !loginHidesNames(config);

@@ -80,7 +80,7 @@ export function listsOf(changes: Partial<LongWordView>): LongWordView {
     sessions: new SessionTable(),
     digests: new DigestLog(),
     tree: new DataTree({ digestEnabled: false }),
-    showsPath: () => true,
+    pathFilter: () => () => true,
     dataWatchCount: 0,
     watchReport: () => new WatchTable().report(),
     ...changes,
