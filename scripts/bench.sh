@@ -21,6 +21,7 @@ scale scale what observers and sessions cost the leader, in the simulator
 cost write-cost instructions, system calls and allocations of a write (strace, Valgrind)
 scrub scrub the latency of writes with and without a scrub
 console console the latency of clients while a console is open, and its memory
+tree-du tree-du the progress, memory and effect on a neighbour of tree du, beside tree export
 clients clients/main our client beside the Java client, kazoo and node-zookeeper-client
 recipes recipes requests, memory and time of the recipes at two sizes
 smoke smoke loose thresholds that catch a tenfold slowdown'

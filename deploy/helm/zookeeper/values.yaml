@@ -64,7 +64,8 @@ heapSize: null
 jvmFlags: ''
 # The recommended four-letter words. They reveal no session IDs or znode data.
 fourlwCommandsWhitelist: ruok,srvr,stat,mntr,conf,isro,hash,topc
-# One of error, warn, info or debug.
+# One of error, warn, info or debug. The pods apply a change of logLevel, fourlwCommandsWhitelist
+# or maxClientCnxns without a restart.
 logLevel: info
 autopurge:
   snapRetainCount: 5

@@ -254,7 +254,7 @@ it('opens a protected znode after a sign-in', async () => {
   await page.getByText('its ACL forbids it').waitFor();
 });
 
-it('finds who holds a Curator lock, and who waits', async (test) => {
+it('finds who holds a Curator lock or semaphore, and who waits', async (test) => {
   const jars = `${ensemble.directory}:${CACHE}/curator-5.9.0/lib/*`;
   execFileSync('javac', [
     '-d',
@@ -282,8 +282,12 @@ it('finds who holds a Curator lock, and who waits', async (test) => {
   await rows
     .filter({ hasText: 'holds' })
     .getByText(address ?? assert.fail('no address'))
+    .first()
     .waitFor();
   await rows.filter({ hasText: 'waits' }).getByText('the waiter').waitFor();
+  for (const text of [/^holds.*first lease/, /^holds.*second lease/, /^waits.*third lease/]) {
+    await rows.filter({ hasText: text }).waitFor();
+  }
   await assertAccessible(page);
   await card(page, 'Sessions')
     .getByRole('row')

@@ -47,6 +47,14 @@ it('the example of the Helm guide renders a secured ensemble with backups and al
   assert.deepEqual(page.notTaken, []);
 });
 
+it('the values that pods reload do not change the StatefulSet', () => {
+  const args = ['my', 'deploy/helm/zookeeper', '-f', '-', '-s', 'templates/stateful-set.yaml'];
+  const usual = template(args, '{}');
+  const live = 'logLevel: debug\nfourlwCommandsWhitelist: ruok\nmaxClientCnxns: 7';
+  assert.equal(template(args, live), usual);
+  assert.notEqual(template(args, 'tickTime: 1000'), usual);
+});
+
 it("a flag overrides the chart's default whitelist", () => {
   const flag = 'jvmFlags: -Dzookeeper.4lw.commands.whitelist=mntr';
   const lineOf = (...values: string[]): string | undefined => {

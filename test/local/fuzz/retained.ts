@@ -13,10 +13,10 @@ const REQUEST_BYTES = 256;
 export function retainedBytes({ reader, queue, identities }: ClientConnection): number {
   let bytes = reader.bytesHeld;
   for (const { scheme, id } of identities) bytes += REQUEST_BYTES + 2 * (scheme.length + id.length);
-  for (const { kind, buffer, reply, saslToken } of queue) {
+  for (const { kind, buffer, reply, replyBody } of queue) {
     // Writes in flight have a limit of their own, for all connections together.
     if (kind === 'order') continue;
-    bytes += REQUEST_BYTES + buffer.length + (reply?.length ?? 0) + (saslToken?.length ?? 0);
+    bytes += REQUEST_BYTES + buffer.length + (reply?.length ?? 0) + (replyBody?.length ?? 0);
   }
   return bytes;
 }

@@ -2,7 +2,7 @@
 
 {{- /* Changes whenever an upgrade may restart the servers. */ -}}
 {{- define "zookeeper.podChecksum" -}}
-{{- $values := omit .Values "replicaCount" "initialMembers" "scaling" "jobs" "backup" "restore" "console" "pdb" "service" "externalAccess" "networkPolicy" "metrics" "extraDeploy" -}}
+{{- $values := omit .Values "replicaCount" "initialMembers" "scaling" "jobs" "backup" "restore" "console" "pdb" "service" "externalAccess" "networkPolicy" "metrics" "extraDeploy" "logLevel" "fourlwCommandsWhitelist" "maxClientCnxns" -}}
 {{- list .Chart.Version .Chart.AppVersion $values | toJson | sha256sum -}}
 {{- end -}}
 

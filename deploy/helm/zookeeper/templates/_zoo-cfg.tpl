@@ -23,6 +23,13 @@ the root, the key, its default, and optionally its value. */ -}}
 {{- regexFindAll (include "zookeeper.secretLine" .) (.Values.extraConfig | default "") -1 | join "\n" -}}
 {{- end -}}
 
+{{- /* The pods reload these lines, so they are part of no checksum. zoo.cfg overrides them. */ -}}
+{{- define "zookeeper.liveCfg" -}}
+maxClientCnxns={{ int64 .Values.maxClientCnxns }}
+{{- include "zookeeper.defaultLine" (list . "4lw.commands.whitelist" "ruok,srvr,stat,mntr,conf,isro,hash,topc" .Values.fourlwCommandsWhitelist) }}
+{{- include "zookeeper.defaultLine" (list . "zabra.logLevel" "info" (lower .Values.logLevel)) }}
+{{- end -}}
+
 {{- define "zookeeper.zooCfg" -}}
 dataDir=/var/lib/zookeeper/data
 {{- if .Values.dataLogDir }}
@@ -33,18 +40,15 @@ dataLogDir=/var/lib/zookeeper/log
 tickTime={{ int64 .Values.tickTime }}
 initLimit={{ int64 .Values.initLimit }}
 syncLimit={{ int64 .Values.syncLimit }}
-maxClientCnxns={{ int64 .Values.maxClientCnxns }}
 minSessionTimeout={{ int64 .Values.minSessionTimeout }}
 maxSessionTimeout={{ int64 .Values.maxSessionTimeout }}
 autopurge.snapRetainCount={{ int64 .Values.autopurge.snapRetainCount }}
 autopurge.purgeInterval={{ int64 .Values.autopurge.purgeInterval }}
-{{- include "zookeeper.defaultLine" (list . "4lw.commands.whitelist" "ruok,srvr,stat,mntr,conf,isro,hash,topc" .Values.fourlwCommandsWhitelist) }}
 standaloneEnabled=false
 reconfigEnabled=true
 quorumListenOnAllIPs=true
 {{- include "zookeeper.defaultLine" (list . "zabra.emptyNeedsAllVoters" "true") }}
 zabra.healthPort={{ .Values.containerPorts.metrics }}
-{{- include "zookeeper.defaultLine" (list . "zabra.logLevel" "info" (lower .Values.logLevel)) }}
 {{- range $key := list "snapCount" "preAllocSize" }}
 {{- with get $.Values $key }}
 {{ $key }}={{ int64 . }}

@@ -8,6 +8,8 @@ apiVersion: v1
 kind: ConfigMap
 metadata: {{- include "zookeeper.metadata" (dict "root" .) | nindent 2 }}
 data:
+  live.cfg: |
+    {{- include "zookeeper.liveCfg" . | nindent 4 }}
   zoo.cfg: |
     {{- include "zookeeper.zooCfg" . | nindent 4 }}
   {{- /* A pod of another revision uses its own copy of zoo.cfg, from ZABRA_REVISION_CONFIG. */}}

@@ -337,6 +337,11 @@ export class ZooKeeperClient implements Returnable {
     return await this.#session.run(new requests.WhoAmIRequest(), signal);
   }
 
+  /** Internal. Sends a command of `zabra reload` or `zabra end-session`, and returns the reply. */
+  async sendCommand(command: string, callOptions: options.CallOptions = {}): Promise<string> {
+    return await this.#session.run(new requests.CommandRequest(command), callOptions.signal);
+  }
+
   /** Lists this session's ephemerals whose paths start with `prefix`. Ignores the chroot. */
   async getEphemerals(
     prefix = '/',

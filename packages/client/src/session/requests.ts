@@ -5,6 +5,7 @@
  */
 
 import {
+  COMMAND_OPCODE,
   type Acl,
   type ClientInfo,
   ErrorCode,
@@ -272,6 +273,24 @@ export class WhoAmIRequest extends Request<readonly ClientInfo[]> {
 
   override readBody(r: JuteReader): readonly ClientInfo[] {
     return readWhoAmIResponse(r).clientInfo;
+  }
+}
+
+/** A command of Zabra's own tools. Other servers reply with UNIMPLEMENTED and disconnect. */
+export class CommandRequest extends Request<string> {
+  readonly #command: string;
+
+  constructor(command: string) {
+    super(COMMAND_OPCODE as OpCode, '');
+    this.#command = command;
+  }
+
+  writeBody(w: JuteWriter): void {
+    w.string(this.#command);
+  }
+
+  override readBody(r: JuteReader): string {
+    return r.string() ?? '';
   }
 }
 

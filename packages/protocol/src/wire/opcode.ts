@@ -50,6 +50,12 @@ export const OpCode = {
 export type OpCode = (typeof OpCode)[keyof typeof OpCode];
 export type OpName = keyof typeof OpCode;
 
+/**
+ * "ZA": a command of Zabra's own tools, with one string in the request and in the reply. It is no
+ * operation on the tree, and is never forwarded or logged.
+ */
+export const COMMAND_OPCODE = 0x5a41;
+
 const nameByOp: ReadonlyMap<number, OpName> = new Map(
   Object.entries(OpCode).map(([name, op]) => [op, name as OpName]),
 );

@@ -28,6 +28,8 @@ const DATA_COMMANDS: readonly string[] = ['console', 'doctor', 'snapshot', 'tool
 const LAZY = {
   status: async () => (await import('./status/status-main.ts')).statusCommand(),
   top: async () => (await import('./top/top-main.ts')).topCommand(),
+  reload: async () => (await import('./reload-main.ts')).reloadCommand(),
+  'end-session': async () => (await import('./end-session-main.ts')).endSessionCommand(),
   member: async () => (await import('./member/member-main.ts')).memberCommand(),
   console: async () => (await import('./console/console-main.ts')).consoleCommand(),
   tree: async () => (await import('./tree/tree-main.ts')).treeCommand(),
@@ -172,6 +174,8 @@ function addOperations(program: Command): void {
   addLazy(program, 'member', 'List, add, promote, remove and replace members');
   addLazy(program, 'console', 'Serve a web console for an ensemble');
   addLazy(program, 'top', 'Show the busiest hosts, clients and paths');
+  addLazy(program, 'reload', 'Apply changed settings without a restart');
+  addLazy(program, 'end-session', 'End a session and delete its ephemeral znodes');
   const handOver = program
     .command('hand-over')
     .summary('Transfer leadership to another server')

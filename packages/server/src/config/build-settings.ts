@@ -4,6 +4,7 @@
  */
 
 import fs from 'node:fs';
+import path from 'node:path';
 import { COUNTER_MAX, JUTE_MAXBUFFER_EXTRA_MIN } from '@zabra/protocol';
 import type { AuthenticationConfig } from '../peer/api/authentication-config.ts';
 import type { PeerConfig } from '../peer/api/peer-config.ts';
@@ -27,7 +28,9 @@ import type { ConfigValues } from './config-values.ts';
 import { note } from './configuration.ts';
 import { dataDirectories, initializeMarkerPath } from './data-directories.ts';
 import { versionOf } from './ensemble-section.ts';
-import { logSettings } from './log-settings.ts';
+import { flagFilesIn } from './flag-files.ts';
+import { keyDigests } from './key-digests.ts';
+import { logConfigFiles, logSettings } from './log-settings.ts';
 import { processSurroundings, userName } from './process-environment.ts';
 import type { EdgeSettings, ServerSettings } from './settings.ts';
 import {
@@ -99,7 +102,20 @@ export function buildSettings(
   const edge = edgeSettings(values, identity);
   const peer = peerConfig(values, identity, edge, versionText);
   const all = [...notes, ...values.warnings.map((message) => note('warn', message))];
-  return Object.freeze({ peer: Object.freeze(peer), edge: Object.freeze(edge), notes: all });
+  return Object.freeze({
+    peer: Object.freeze(peer),
+    edge: Object.freeze(edge),
+    keyDigests: keyDigests(values),
+    sourceFiles: sourceFiles(values),
+    notes: all,
+  });
+}
+
+function sourceFiles(values: ConfigValues): string[] {
+  const { configFile } = values;
+  const own = configFile === null ? [] : [configFile, ...flagFilesIn(path.dirname(configFile))];
+  const jaas = values.get('java.security.auth.login.config');
+  return [...own, ...(jaas === '' ? [] : [jaas]), ...logConfigFiles(values)];
 }
 
 function edgeSettings(values: ConfigValues, identity: Identity): EdgeSettings {

@@ -25,10 +25,11 @@ export interface Configuration {
   readonly notes: readonly LogEvent[];
 }
 
-/** Throws a ConfigError if the configuration cannot be read. */
+/** `text` replaces the content of zoo.cfg. Throws a ConfigError if that cannot be read. */
 export function readConfiguration(
   args: readonly string[],
   variables: FlagVariables,
+  text?: string,
 ): Configuration {
   const flags = propertiesOf(serverFlags(variables, args));
   const words = args.filter((argument) => !isJvmFlag(argument));
@@ -36,7 +37,7 @@ export function readConfiguration(
   if (words.length > 1) return configurationOf(shortForm(words), flags, null);
   const file = path.resolve(words[0] as string);
   try {
-    return configurationOf(readProperties(readPropertiesText(file)), flags, file);
+    return configurationOf(readProperties(text ?? readPropertiesText(file)), flags, file);
   } catch (error) {
     throw aboutFile(file, error);
   }

@@ -20,14 +20,18 @@ export interface FlagFiles {
   readonly unreadable: readonly string[];
 }
 
+export function flagFilesIn(directory: string): string[] {
+  return FILES.map((name) => path.join(directory, name));
+}
+
 /** Throws a ConfigError if a file exists but cannot be read. */
 export function readFlagFiles(configFile: string, environment: FlagVariables): FlagFiles {
   let variables: ReadonlyMap<string, string> = new Map(Object.entries(environment));
   const unreadable: string[] = [];
   const directory = variables.get('ZOOCFGDIR') || path.dirname(configFile);
   // bin/zkEnv.sh sets this variable after it has executed the files.
-  const names = variables.has('ZABRA_LOG_CONFIG_DIR') ? [] : FILES;
-  for (const file of names.map((name) => path.join(directory, name)).filter(fs.existsSync)) {
+  const files = variables.has('ZABRA_LOG_CONFIG_DIR') ? [] : flagFilesIn(directory);
+  for (const file of files.filter(fs.existsSync)) {
     const text = attempt(`Cannot read "${file}"`, () => decodeText(fs.readFileSync(file)));
     const read = readAssignments(text, FLAG_VARIABLES, variables);
     unreadable.push(...read.unreadable.map((line) => `"${file}": ${line.replace(/=.*/, '=...')}`));

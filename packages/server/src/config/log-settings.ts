@@ -37,6 +37,11 @@ export function logSettings(values: ConfigValues): LogPlan {
   return { ...plan, forcedLevel, requiredFiles, warnings };
 }
 
+export function logConfigFiles(values: ConfigValues): string[] {
+  const places = READERS.map(([key]) => values.get(key)).filter((place) => place !== '');
+  return places.map((place) => locate(place, values.configFile));
+}
+
 /** Uses the first file that has an appender, or else the levels of the first readable file. */
 function readPlan(values: ConfigValues, warnings: string[]): LogPlan {
   const plans: LogPlan[] = [];

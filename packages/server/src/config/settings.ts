@@ -62,6 +62,10 @@ export interface EdgeSettings {
 export interface ServerSettings {
   readonly peer: PeerConfig;
   readonly edge: EdgeSettings;
+  /** A hash of each key's value, to find out which keys a later reading has changed. */
+  readonly keyDigests: ReadonlyMap<string, string>;
+  /** The files that the settings come from, or would come from if they existed. */
+  readonly sourceFiles: readonly string[];
   /** Log events from reading the configuration, in order. */
   readonly notes: readonly LogEvent[];
 }

@@ -31,13 +31,16 @@ const EXTENDED_SID_MAX = 254;
 /** `offline` omits TLS and authentication, because work on data files needs no credentials. */
 type Purpose = 'serve' | 'offline';
 
+/** `text` replaces the content of zoo.cfg. */
 export function loadSettings(
   args: readonly string[],
   environment: FlagVariables,
   versionText: string,
   purpose: Purpose = 'serve',
+  text?: string,
 ): ServerSettings {
-  const { values, notes } = readConfiguration(args, withFlagFiles(args, environment, purpose));
+  const variables = withFlagFiles(args, environment, purpose);
+  const { values, notes } = readConfiguration(args, variables, text);
   try {
     return settingsOf(values, notes, versionText, purpose);
   } catch (error) {

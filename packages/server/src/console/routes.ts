@@ -9,6 +9,7 @@ import type { Api, ChangeFilter, ConsoleInfo, Draft, RouteName } from './api/sha
 import { busiest } from './clients/busiest.ts';
 import { ClientDirectory } from './clients/client-directory.ts';
 import { Locks } from './clients/locks.ts';
+import { endSessionOf } from './clients/session-ending.ts';
 import { describeSession, listSessions } from './clients/sessions.ts';
 import type { Monitor } from './ensemble/monitor.ts';
 import type { History } from './history/history.ts';
@@ -53,6 +54,7 @@ const EDITS: readonly string[] = [
   'import',
   'restore',
   'undo',
+  'end-session',
 ] satisfies RouteName[];
 /** Routes that read a whole subtree or the whole history. */
 const LONG: readonly string[] = [
@@ -170,6 +172,7 @@ function clientRoutes(directory: ClientDirectory, lists: ChildLists, visitors: V
       ),
     sessions: ({ access, fields }) => listSessions(access, directory, fields.text('filter')),
     session: ({ access, fields }) => describeSession(access, directory, fields.text('alias')),
+    'end-session': ({ access, fields }) => endSessionOf(access, directory, fields.text('alias')),
     locks: ({ access }) => locks.all(access),
     lock: ({ access, fields }) => locks.one(access, fields.path),
   } satisfies Partial<VisitorRoutes>;

@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import process from 'node:process';
 import { attempt } from '../config/attempt.ts';
 import { note } from '../config/configuration.ts';
-import { DEFAULT_LOG_PLAN } from '../config/log-plan.ts';
+import { DEFAULT_LOG_PLAN, type LogFilePlan } from '../config/log-plan.ts';
 import type { EdgeSettings } from '../config/settings.ts';
 import { systemClock } from '../io/clock.ts';
 import { openLog } from '../io/logging/active-file.ts';
@@ -22,26 +22,26 @@ export const PLAIN_LOG: LogOptions = { logFormat: 'log4j', logPlan: DEFAULT_LOG_
 
 export class ServerLog {
   readonly #console = logConsole();
-  readonly #router: LogRouter;
+  readonly #startMs = systemClock.wallMs();
+  #router: LogRouter;
+  /** The files of the first plan. The plan of a reload has equal ones, in the same order. */
+  readonly #files: readonly LogFilePlan[];
   /** Null until the log files are opened, or if there are none. */
   #writer: LogWriter | null = null;
   /** Lines for files that are not open yet. */
   readonly #early: Parameters<LogWriter['write']>[] = [];
 
   /** Throws a ConfigError if a required audit file cannot be opened. */
-  constructor({ logFormat: format, logPlan: plan, myid }: LogOptions) {
-    for (const file of plan.requiredFiles) {
-      attempt('Cannot write the audit log', () => fs.closeSync(openLog(file)));
-    }
+  constructor(options: LogOptions) {
     const { stderr } = this.#console;
-    const startMs = systemClock.wallMs();
-    this.#router = new LogRouter({ plan, format, myid, startMs });
+    this.#router = this.#routerOf(options);
+    this.#files = this.#router.files;
     // If the logging configuration suppresses the warnings about itself, print them to stderr.
-    for (const warning of plan.warnings) {
-      const isLogged = this.#router.route([note('warn', warning)], startMs).size > 0;
+    for (const warning of options.logPlan.warnings) {
+      const isLogged = this.#router.route([note('warn', warning)], this.#startMs).size > 0;
       if (!isLogged) stderr.write(`${safeMessage(warning, false)}\n`);
     }
-    if (this.#router.files.length === 0) return;
+    if (this.#files.length === 0) return;
     process.prependListener('exit', () => {
       // After this flush, stderr blocks on a slow reader instead of dropping lines.
       stderr.flush();
@@ -51,12 +51,24 @@ export class ServerLog {
     });
   }
 
+  /** Throws like the constructor, and then changes nothing. */
+  reload(options: LogOptions): void {
+    this.#router = this.#routerOf(options);
+  }
+
+  #routerOf({ logFormat: format, logPlan: plan, myid }: LogOptions): LogRouter {
+    for (const file of plan.requiredFiles) {
+      attempt('Cannot write the audit log', () => fs.closeSync(openLog(file)));
+    }
+    return new LogRouter({ plan, format, myid, startMs: this.#startMs });
+  }
+
   /**
    * Call this once the process owns its data directory. Until then the files may be those of a
    * running server, and must not be rolled or emptied.
    */
   openFiles(): void {
-    const { files } = this.#router;
+    const files = this.#files;
     if (files.length === 0) return;
     const writer = new LogWriter(files, systemClock.wallMs(), (text) =>
       this.#console.stderr.write(text),
@@ -69,9 +81,13 @@ export class ServerLog {
     if (events.length === 0) return;
     const wallMs = systemClock.wallMs();
     for (const [destination, lines] of this.#router.route(events, wallMs)) {
-      if (typeof destination === 'string') this.#console[destination].write(lines.join(''));
-      else if (this.#writer === null) this.#early.push([destination, lines, wallMs]);
-      else this.#writer.write(destination, lines, wallMs);
+      if (typeof destination === 'string') {
+        this.#console[destination].write(lines.join(''));
+        continue;
+      }
+      const file = this.#files[this.#router.files.indexOf(destination)] as LogFilePlan;
+      if (this.#writer === null) this.#early.push([file, lines, wallMs]);
+      else this.#writer.write(file, lines, wallMs);
     }
   };
 

@@ -27,8 +27,10 @@ import { versionText } from '../host/version.ts';
 import { isAskingKdc } from '../io/kerberos/kerberos-tickets.ts';
 import { logConsole, SIGNAL_EXIT_BASE } from '../io/logging/log-console.ts';
 import { framesOf, type LogSink, safeMessage, type TracedEvent } from '../io/logging/log-lines.ts';
+import { SuperCommand } from '../peer/api/commands.ts';
 import type { LogLevel } from '../peer/api/ready.ts';
 import { openData } from './open-data.ts';
+import type { SettingsSource } from './reloader.ts';
 import { PLAIN_LOG, ServerLog } from './server-log.ts';
 import { ServerProcess } from './server-process.ts';
 import { purgeIfLow, withSpace } from './startup-space.ts';
@@ -58,7 +60,11 @@ export interface RunningServer {
 /** Is called when the server has started. A graceful shutdown first waits for `beforeStop`. */
 export type Companion = (server: RunningServer) => { beforeStop(): Promise<void> };
 
-export async function runServer(args: readonly string[], companion?: Companion): Promise<void> {
+export async function runServer(
+  args: readonly string[],
+  companion?: Companion,
+  source = filesOf(args),
+): Promise<void> {
   nameProcess(process.env['ZABRA_PROCESS_NAME']);
   askForProcessor();
   let { write: log } = new ServerLog(PLAIN_LOG);
@@ -84,14 +90,17 @@ export async function runServer(args: readonly string[], companion?: Companion):
     for (const warning of warnings) warn(warning);
     purgeIfLow(settings, (message) => print(log, 'warn', message, 'Purge'));
     const onLost = (reason: string) => fail(log, EXIT_DATA_DIRECTORY, reason);
+    let server: ServerProcess | null = null;
+    const answer = (command: string): string => answerLocally(server, command);
     // Held until the process exits, or until another process takes over the directories.
     const lock = await withSpace(settings, warn, () =>
-      lockData(settings.edge.directories, { log: warn, onLost }),
+      lockData(settings.edge.directories, { log: warn, onLost, answer }),
     );
     const unfinished = whyMergeUnfinished(settings.edge.directories.snap);
     if (unfinished !== null) throw new Error(unfinished);
     serverLog.openFiles();
-    await serve(settings, lock, serverLog, companion);
+    server = await serve(settings, lock, serverLog, companion);
+    server.reloadFrom(source, (edge) => serverLog.reload(edge));
   } catch (error) {
     const code = error instanceof ConfigError ? error.exitCode : EXIT_UNEXPECTED;
     const { message } = error as Error;
@@ -100,12 +109,24 @@ export async function runServer(args: readonly string[], companion?: Companion):
   }
 }
 
+function filesOf(args: readonly string[]): SettingsSource {
+  const read = () => loadSettings(args, process.env, versionText());
+  return { read, files: [], isAutomatic: () => false };
+}
+
+/** Answers `zabra reload zoo.cfg`. `server` is null until it has started. */
+function answerLocally(server: ServerProcess | null, command: string): string {
+  const isPreview = command === SuperCommand.PREVIEW_RELOAD;
+  if (server === null || (!isPreview && command !== SuperCommand.RELOAD)) return '';
+  return JSON.stringify(server.reload(isPreview));
+}
+
 async function serve(
   settings: ServerSettings,
   lock: DataLock,
   serverLog: ServerLog,
   companion: Companion | undefined,
-): Promise<void> {
+): Promise<ServerProcess> {
   const log = serverLog.write;
   /** Exit code after a graceful shutdown, derived from the signal as in a JVM. */
   let stopCode = 0;
@@ -156,7 +177,7 @@ async function serve(
   }
   process.on('disconnect', () => stop(0, 'The parent process has exited'));
   await server.start();
-  if (companion === undefined) return;
+  if (companion === undefined) return server;
   const status = () => server.status();
   attending = companion({
     settings,
@@ -164,6 +185,7 @@ async function serve(
     setOpenHosts: (hosts) => server.setOpenHosts(hosts),
     print: (level, text) => print(log, level, text, 'Pod'),
   });
+  return server;
 }
 
 /**

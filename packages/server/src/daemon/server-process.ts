@@ -27,7 +27,7 @@ import {
   initializeMarkerPath,
 } from '../config/data-directories.ts';
 import { protectionsIn } from '../config/protection-keys.ts';
-import type { ServerSettings } from '../config/settings.ts';
+import type { EdgeSettings, ServerSettings } from '../config/settings.ts';
 import { coreCount } from '../host/cpu-limit.ts';
 import { systemClock } from '../io/clock.ts';
 import { ConfigFiles } from '../io/disk/config-files.ts';
@@ -45,6 +45,7 @@ import { openFileMax, watchOpenFiles } from '../io/open-files.ts';
 import { PageReserve } from '../io/page-reserve.ts';
 import { IoThreads } from '../io/threads/io-threads.ts';
 import { serverPrefaces } from '../io/tls/quorum-tls.ts';
+import type { ReloadReport } from '../peer/api/commands.ts';
 import type { PeerStatus } from '../peer/api/peer-status.ts';
 import { type LogLevel, TURN_INTERVAL_MS } from '../peer/api/ready.ts';
 import { AUDIT_SOURCE, auditServer } from '../peer/clients/audit-log.ts';
@@ -52,6 +53,7 @@ import { Peer } from '../peer/peer.ts';
 import { SLAB_BYTES_MAX } from '../tree/slabs.ts';
 import { hasSpareMemory, MemoryWatch, threadMemoryObjection } from './memory-watch.ts';
 import { reportFullDisk, reportPort } from './parent-reports.ts';
+import { Reloader, type SettingsSource } from './reloader.ts';
 import { inlineMore, letYoungGenerationGrow } from './speed-flags.ts';
 import { withSpace } from './startup-space.ts';
 
@@ -66,10 +68,12 @@ interface Extra {
 
 const MEMBER_KEY_FILE = 'zabra.member-key';
 const SEED_MAX = 2 ** 47;
+const AUDITED_SUCCESS = ['info', 'success'] as const;
+const AUDITED_FAILURE = ['error', 'failure'] as const;
 const MIB = 1 << 20;
 
 export class ServerProcess {
-  readonly #settings: ServerSettings;
+  #settings: ServerSettings;
   readonly #log: LogSink;
   readonly #disk: FileDisk;
   readonly #configs: ConfigFiles | null;
@@ -184,6 +188,34 @@ export class ServerProcess {
 
   status(): PeerStatus {
     return this.#peer.status();
+  }
+
+  /** Serves the reloads that super users ask for, and watches the files. */
+  reloadFrom(source: SettingsSource, reloadLog: (edge: EdgeSettings) => void): void {
+    const reloader = new Reloader(this.#settings, source, {
+      apply: (settings) => {
+        reloadLog(settings.edge);
+        this.#settings = settings;
+        this.#loop.wake();
+        return this.#peer.reload(settings.peer);
+      },
+      onState: (state) => this.#peer.onSettingsState(state),
+      onUnasked: () => this.reload(false),
+      log: (level, message) => this.#logLine(level, 'QuorumPeerConfig', message),
+    });
+    this.#peer.ready.reload = (isPreview) => reloader.reload(isPreview);
+    reloader.start();
+  }
+
+  /** Reloads on behalf of the user that owns the process. */
+  reload(isPreview: boolean): ReloadReport {
+    const wasAudited = this.#settings.peer.auditEnabled;
+    const report = this.#peer.ready.reload(isPreview);
+    const { auditEnabled, userName } = this.#settings.peer;
+    if (isPreview || !(wasAudited || auditEnabled)) return report;
+    const [level, result] = report.error === null ? AUDITED_SUCCESS : AUDITED_FAILURE;
+    this.#logLine(level, AUDIT_SOURCE, auditServer(userName, 'reload', result));
+    return report;
   }
 
   setOpenHosts(hosts: readonly string[]): void {

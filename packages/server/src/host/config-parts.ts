@@ -8,13 +8,21 @@ import { decodeProperties } from '../config/properties-file.ts';
 
 /** Concatenates the parts in name order. Skips dot files, which Kubernetes creates. */
 export function readBase(config: string): string {
-  if (!fs.existsSync(config) || !fs.statSync(config).isDirectory()) {
-    return readConfigText(config);
-  }
-  const names = fs.readdirSync(config).filter((name) => /^[^.].*\.cfg$/.test(name));
-  if (names.length === 0) throw new ConfigError(`Cannot use "${config}": it has no *.cfg files`);
-  const texts = names.sort().map((name) => readConfigText(path.join(config, name)));
+  if (!isDirectory(config)) return readConfigText(config);
+  const texts = partsIn(config).map(readConfigText);
+  if (texts.length === 0) throw new ConfigError(`Cannot use "${config}": it has no *.cfg files`);
   return texts.map((text) => (text.endsWith('\n') ? text : `${text}\n`)).join('');
+}
+
+/** The `*.cfg` files of a directory; none for a file. */
+export function partsIn(config: string): string[] {
+  const names = isDirectory(config) ? fs.readdirSync(config) : [];
+  const parts = names.filter((name) => /^[^.].*\.cfg$/.test(name));
+  return parts.sort().map((name) => path.join(config, name));
+}
+
+function isDirectory(config: string): boolean {
+  return fs.existsSync(config) && fs.statSync(config).isDirectory();
 }
 
 export function readConfigText(file: string): string {

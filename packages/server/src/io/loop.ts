@@ -95,6 +95,11 @@ export class Loop implements NetworkEvents {
     this.#machine.stop();
   }
 
+  /** Opens a turn, so that what the caller now does to the machine takes effect without delay. */
+  wake(): void {
+    this.#openTurn();
+  }
+
   /** Receives disk completions. */
   onDisk(token: number, error: string | null, isFull = false): void {
     if (this.#isExiting) return;

@@ -66,7 +66,7 @@ function Console() {
         <StatusOf of={reply} />
         {info !== null && view === 'ensemble' && <EnsembleView path={path} />}
         {info !== null && view === 'tree' && <TreeView path={path} info={info} />}
-        {info !== null && view === 'clients' && <ClientsView />}
+        {info !== null && view === 'clients' && <ClientsView allowsEdits={info.allowsEdits} />}
         {info !== null && view === 'history' && <HistoryView path={path} info={info} />}
       </main>
     </>

@@ -12,6 +12,7 @@ import { formatHostPort, type Id } from '@zabra/protocol';
 import { EXIT_WRITE } from '../log/storage-types.ts';
 import { restoreGuarded } from '../ops/restore-guard.ts';
 import { AdminAdapter } from './admin-adapter.ts';
+import type { LiveConfig } from './api/commands.ts';
 import type { PeerStatus } from './api/peer-status.ts';
 import type { LinkKind, ListenKind, Output, Ready, SaslAnswer } from './api/ready.ts';
 import type { RestoreResult, RestoreUpload } from './api/restore.ts';
@@ -211,6 +212,16 @@ export class Peer {
   onOpenFiles(count: number, countMax: number): void {
     this.#server.stats.openFileCount = count;
     this.#server.stats.openFileCountMax = countMax;
+  }
+
+  /** Returns how many connections were closed because their logins no longer grant the same. */
+  reload(config: LiveConfig): number {
+    return this.#clients.reload(config);
+  }
+
+  /** `state` is one of `SettingsState`. */
+  onSettingsState(state: number): void {
+    this.#server.stats.settingsState = state;
   }
 
   onDiskSpace(spaces: DiskSpaces): void {

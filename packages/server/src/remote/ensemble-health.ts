@@ -5,6 +5,7 @@
 
 import { counterOf, epochOf } from '@zabra/protocol';
 import { counted } from '../host/amount-text.ts';
+import { SettingsState } from '../peer/api/commands.ts';
 import { WARNING_RATIO } from '../peer/view/znode-limits.ts';
 import { type Finding, findCauses, findingText, isBusy } from './findings.ts';
 import { isEnsembleMode } from './member-evidence.ts';
@@ -20,6 +21,14 @@ const SHOWS_MORE =
 
 const LOG_IN = 'Log in, for example with a JAAS file in CLIENT_JVMFLAGS';
 const WHITELIST = '4lw.commands.whitelist';
+
+const SETTINGS_TEXTS: Readonly<Record<number, string>> = {
+  [SettingsState.NEEDS_RELOAD]: 'runs with other settings than its files have. Run "zabra reload"',
+  [SettingsState.NEEDS_RESTART]:
+    'has changed settings that need a restart. "zabra reload --dry-run" names them',
+  [SettingsState.INVALID]:
+    'has invalid settings in its files, and may not start again. "zabra reload --dry-run" says why',
+};
 
 /** The alert rules use the same thresholds. */
 const QUOTA_WARNING_RATIO = 0.9;
@@ -114,7 +123,12 @@ export function evaluate(states: readonly MemberState[]): Evaluation {
     digest,
     outage,
     faults: [...faults, ...textsOf(true), ...roomFaults(states), ...limits.faults],
-    warnings: [...textsOf(false), ...limits.warnings, ...states.flatMap(keptWarnings)],
+    warnings: [
+      ...textsOf(false),
+      ...limits.warnings,
+      ...states.flatMap(keptWarnings),
+      ...states.flatMap((one) => settingsWarning(addressOf(one.endpoint), one.settingsState) ?? []),
+    ],
     unchecked: [...omissions.map((one) => omissionText([one])), ...unseen, ...unmatched],
     notes: [
       ...(hiddenCount > 0 ? [hidden] : []),
@@ -292,6 +306,12 @@ export function behind(state: MemberState, states: readonly MemberState[]): stri
   const newest = Math.max(...states.map(({ zxid }) => zxid));
   if (epochOf(state.zxid) !== epochOf(newest)) return 'an epoch';
   return String(counterOf(newest) - counterOf(state.zxid));
+}
+
+/** Null if the server's files agree with its running settings, or if that is unknown. */
+export function settingsWarning(server: string, state: number | null = null): string | null {
+  const text = state === null ? undefined : SETTINGS_TEXTS[state];
+  return text === undefined ? null : `${server} ${text}`;
 }
 
 function keptWarnings({ endpoint, keptFileCount }: MemberState): string[] {

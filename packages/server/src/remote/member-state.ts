@@ -63,6 +63,8 @@ export interface MemberState extends MemberAnswer {
   readonly restoreWaitMs?: number | null;
   /** The files of histories that the leader's has replaced; null if not reported. */
   readonly keptFileCount?: number | null;
+  /** One of `SettingsState`; null if not reported. */
+  readonly settingsState?: number | null;
   readonly dataBytes: number | null;
   readonly diskFreeBytes: number | null;
   /** The leader's followers that are not in the member list, excluding recorders and observers. */
@@ -184,6 +186,7 @@ async function detailsOf(
     movableCount: number('zabra_movable_connections'),
     restoreWaitMs: number('zabra_restore_wait_ms'),
     keptFileCount: number('zabra_kept_files'),
+    settingsState: number('zabra_settings_state'),
     dataBytes: number('approximate_data_size'),
     diskFreeBytes: number('zabra_disk_free_bytes'),
     nonVotingCount: number('zabra_unjoined_followers') ?? 0,

@@ -12,6 +12,9 @@ import type { ConfigValues } from '../../config/config-values.ts';
 import { readConfiguration } from '../../config/configuration.ts';
 import { clientAddress, portAddress, readEnsembleSection } from '../../config/ensemble-section.ts';
 import { readMyid } from '../../config/myid-file.ts';
+import { reloadLocally } from '../../host/local-reload.ts';
+import { stateOf } from '../../peer/api/commands.ts';
+import { settingsWarning } from '../../remote/ensemble-health.ts';
 import { askWord, parseSrvr } from '../../remote/four-letter-word.ts';
 import { wordTls } from '../../remote/session.ts';
 import type { ClientAddress, Member } from '../../zab/ensemble-config.ts';
@@ -34,10 +37,18 @@ export async function runStatus(file: string): Promise<void> {
   const mode = await modeOf(host, port, isSecure);
   if (mode !== '') {
     print(mode);
+    await warnOfChangedFiles(file);
     return;
   }
   print('Error contacting service. It is probably not running.');
   process.exitCode = EXIT_FAILED;
+}
+
+/** Writes to standard error, because scripts parse the output. */
+async function warnOfChangedFiles(file: string): Promise<void> {
+  const report = await reloadLocally(file, true).catch(() => null);
+  const warning = report === null ? null : settingsWarning('The server', stateOf(report, true));
+  if (warning !== null) process.stderr.write(`${warning}\n`);
 }
 
 async function modeOf(host: string, port: number, isSecure: boolean): Promise<string> {

@@ -4,7 +4,6 @@
  * `zkServer.sh status`.
  */
 
-import fs from 'node:fs';
 import process from 'node:process';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Command } from 'commander';
@@ -17,7 +16,7 @@ import { writeUnescaped } from '../terminal/escaping.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
 import { endWith, printToStderr } from '../terminal/exit.ts';
 import { parseCount } from '../terminal/quantities.ts';
-import { ADMIN_PORT_OPTION, withSession } from '../terminal/session-options.ts';
+import { ADMIN_PORT_OPTION, namesConfigFile, withSession } from '../terminal/session-options.ts';
 import { evaluate } from '../../remote/ensemble-health.ts';
 import { statusJson, statusTable } from './status-table.ts';
 
@@ -52,8 +51,7 @@ export function statusCommand(): Command {
     .option('--watch', 'Refresh continuously')
     .option(...ADMIN_PORT_OPTION, (text) => String(parseCount(text)), ADMIN_PORT_DEFAULT)
     .action(async (place: string, flags: StatusFlags) => {
-      const isPath = place.includes('/') && !/^[^/]+:\d+\//.test(place);
-      const isFile = isPath || place.endsWith('.cfg') || fs.existsSync(place);
+      const isFile = namesConfigFile(place);
       if (isFile && (flags.json || flags.watch)) {
         printToStderr('Ignoring --json and --watch: they need a host:port address, not a zoo.cfg');
       }

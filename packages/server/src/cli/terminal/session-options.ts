@@ -3,6 +3,7 @@
  * `remote/session.ts` applies their values. Also defines other options that commands share.
  */
 
+import fs from 'node:fs';
 import { type Command, Option } from 'commander';
 
 export const SECURE_OPTION = [
@@ -30,6 +31,12 @@ export const ACCEPT_INEXACT_OPTION = [
 export function withSession(command: Command): Command {
   const auth = 'Credentials, as digest:USER:PASSWORD, or @FILE for a file with one login per line';
   return command.addOption(repeated('--auth <scheme:id>', auth)).option(...SECURE_OPTION);
+}
+
+/** Whether an argument that is either servers or a zoo.cfg is the file. */
+export function namesConfigFile(place: string): boolean {
+  const isPath = place.includes('/') && !/^[^/]+:\d+\//.test(place);
+  return isPath || place.endsWith('.cfg') || fs.existsSync(place);
 }
 
 /** An option that may be given more than once. */

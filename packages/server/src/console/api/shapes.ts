@@ -356,6 +356,7 @@ export interface Api {
     { readonly rows: readonly SessionRow[]; readonly count: number; readonly notes: string[] },
   ];
   session: [{ readonly alias: string }, { readonly ephemerals: PathList; watches: PathList }];
+  'end-session': [{ readonly alias: string }, null];
   locks: [Nothing, { readonly locks: readonly Lock[]; readonly notes: readonly string[] }];
   lock: [At, Lock];
   history: [At<ChangeFilter & { readonly until: string; readonly isOne: boolean }>, HistoryPage];

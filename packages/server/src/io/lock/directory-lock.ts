@@ -31,7 +31,7 @@ import {
   renewFreeMark,
 } from './holder-mark.ts';
 import { LEASE_TIMES, Lease, type LeaseTimes } from './lease.ts';
-import { inodeOf, LOCK_FILE, LockSocket, socketHolder } from './lock-socket.ts';
+import { inodeOf, LOCK_FILE, LockSocket, socketHolder, type Answer } from './lock-socket.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 /** How many times a mark is read while it is watched. */
@@ -49,6 +49,8 @@ export interface LockOptions {
   /** Another process has taken over the directory; nothing more may be written to it. */
   readonly onLost: (reason: string) => void;
   readonly log: (message: string) => void;
+  /** Answers a line that a process on this machine sends to the socket. */
+  readonly answer?: Answer;
   readonly times?: LeaseTimes;
   /** Identifies this machine until its next reboot. */
   readonly machine?: string;
@@ -79,7 +81,7 @@ export class DirectoryLock {
     if (pid !== null) return heldBy(pid);
     const left = await findLeft(directory, place, times.watchMs, options.log);
     if (typeof left === 'string') return { kind: 'held', holder: left };
-    const socket = await LockSocket.take(directory);
+    const socket = await LockSocket.take(directory, options.answer);
     if (typeof socket === 'string') return heldBy(socket);
     const release = async (error: unknown): Promise<never> => {
       // A later attempt would take this process for another holder.

@@ -4,11 +4,15 @@
  * connects. If that process is killed, the kernel closes the socket, which releases the lock. This
  * also works across containers that share a volume.
  *
+ * The caller may then send one line, and gets one line in reply. Connecting needs write permission
+ * on the socket, which has the owner and the umask of the data files.
+ *
  * The socket has two limits. Some file systems do not support sockets, and a process on another
  * machine cannot connect even if the lock holder is alive. `directory-lock` therefore makes further
  * checks before it treats a holder as dead.
  */
 
+import { once } from 'node:events';
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
@@ -20,6 +24,12 @@ const ADDRESS_BYTES_MAX = 103;
 const ASK_MS_MAX = 2000;
 /** How many times a dead holder's socket is removed before the lock is considered taken. */
 const TRIES = 3;
+
+/** A stalled server still gets the request, so its caller waits longer than `askHolder`. */
+const ANSWER_MS_MAX = 30_000;
+const REQUEST_LENGTH_MAX = 256;
+
+export type Answer = (request: string) => string;
 
 export class LockSocket {
   readonly #server: net.Server;
@@ -40,11 +50,11 @@ export class LockSocket {
    * Returns the lock, or the holder's process ID (empty if unknown), or null if no socket can be
    * created.
    */
-  static async take(directory: string): Promise<LockSocket | string | null> {
+  static async take(directory: string, answer?: Answer): Promise<LockSocket | string | null> {
     const { address, directoryFd } = addressIn(directory);
     let holder: string | null = null;
     for (let attempt = 0; attempt < TRIES && holder === null; attempt++) {
-      const bound = await listen(address);
+      const bound = await listen(address, answer);
       if (bound instanceof net.Server) return new LockSocket(bound, directory, directoryFd);
       if (bound !== 'EADDRINUSE') {
         closeFd(directoryFd);
@@ -87,6 +97,26 @@ export async function socketHolder(directory: string): Promise<string | null> {
   }
 }
 
+/** Returns the holder's answer, which is empty if it gives none. Rejects if it cannot connect. */
+export async function askLockHolder(directory: string, request: string): Promise<string> {
+  const { address, directoryFd } = addressIn(directory);
+  const socket = net.connect({ path: address });
+  try {
+    await once(socket, 'connect');
+    let said = '';
+    socket.setEncoding('utf8').setTimeout(ANSWER_MS_MAX, () => socket.destroy());
+    socket.on('data', (text: string) => {
+      said += text;
+    });
+    socket.write(`${request}\n`);
+    // A holder that takes no requests may have closed the connection.
+    await once(socket, 'close').catch(() => {});
+    return said.split('\n')[1] ?? '';
+  } finally {
+    closeFd(directoryFd);
+  }
+}
+
 /** Returns -1 if the file does not exist. */
 export function inodeOf(file: string): number {
   return fs.statSync(file, { throwIfNoEntry: false })?.ino ?? -1;
@@ -112,17 +142,29 @@ function addressIn(directory: string, name = LOCK_FILE): { address: string; dire
   return { address: `/proc/self/fd/${directoryFd}/${name}`, directoryFd };
 }
 
-function listen(address: string): Promise<net.Server | string> {
+function listen(address: string, answer?: Answer): Promise<net.Server | string> {
   return new Promise((resolve) => {
     const server = net.createServer((socket) => {
       socket.on('error', () => socket.destroy());
-      socket.end(`${process.pid}\n`);
+      socket.write(`${process.pid}\n`);
+      if (answer === undefined) socket.end();
+      else answerLine(socket, answer);
     });
     server.once('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));
     server.listen({ path: address }, () => {
       server.unref();
       resolve(server);
     });
+  });
+}
+
+function answerLine(socket: net.Socket, answer: Answer): void {
+  let request = '';
+  socket.setEncoding('utf8').setTimeout(ASK_MS_MAX, () => socket.destroy());
+  socket.on('data', (text: string) => {
+    request += text;
+    if (socket.writableEnded || request.length > REQUEST_LENGTH_MAX) socket.destroy();
+    else if (request.endsWith('\n')) socket.end(`${answer(request.trim())}\n`);
   });
 }
 
@@ -134,6 +176,7 @@ function askHolder(address: string): Promise<string | null> {
     socket.setEncoding('utf8');
     socket.setTimeout(ASK_MS_MAX, () => socket.destroy());
     socket.once('connect', () => {
+      socket.end();
       socket.on('data', (text: string) => {
         said += text;
       });

@@ -15,6 +15,7 @@ import {
   type LogPlan,
   ROOT_LOGGER,
 } from '../../config/log-plan.ts';
+import { logFilesOf } from '../../config/log-reload.ts';
 import {
   AUDIT_PACKAGE,
   auditLoggerOf,
@@ -65,10 +66,7 @@ export class LogRouter {
 
   constructor(options: RouterOptions) {
     this.#options = options;
-    const destinations = [...options.plan.loggers.values()]
-      .flatMap(({ appenders }) => appenders.flatMap(leavesOf))
-      .map(({ destination }) => destination);
-    this.files = [...new Set(destinations)].filter((one) => typeof one !== 'string');
+    this.files = logFilesOf(options.plan);
   }
 
   /** The lines for each destination, in the order of the events. */

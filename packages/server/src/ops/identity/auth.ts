@@ -53,15 +53,23 @@ const FAILED: AuthOutcome = { code: ErrorCode.AUTHFAILED, add: [] };
 const ELSEWHERE: AuthOutcome = { code: ErrorCode.CONNECTIONLOSS, add: [] };
 
 export class AuthProviders {
-  readonly decisions = new DecisionCache();
+  decisions = new DecisionCache();
   readonly #byScheme = new Map<string, AuthProvider>();
-  readonly #schemes: SchemeOptions;
+  readonly #hashes: Hashes;
+  #schemes = NO_SCHEMES;
 
   constructor(hashes: Hashes, superDigest: string, schemes: SchemeOptions = NO_SCHEMES) {
-    this.#schemes = schemes;
+    this.#hashes = hashes;
     this.register(new IpProvider());
+    this.configure(superDigest, schemes);
+  }
+
+  /** A later call may change the super users, but not which schemes exist. */
+  configure(superDigest: string, schemes: SchemeOptions): void {
+    this.#schemes = schemes;
+    this.decisions = new DecisionCache();
     if (schemes.digest) {
-      this.register(new DigestProvider(hashes, schemes.digestAlgorithm, superDigest));
+      this.register(new DigestProvider(this.#hashes, schemes.digestAlgorithm, superDigest));
     }
     if (schemes.ensemble) this.register(new EnsembleProvider(schemes.ensembleNames));
     if (schemes.x509) this.register(new X509Provider(schemes.x509SuperUser));

@@ -25,6 +25,8 @@ import {
   utf8Encode,
 } from '@zabra/protocol';
 import type { SaslUsers } from './sasl-users.ts';
+
+export type Passwords = Pick<SaslUsers, 'passwordOf'>;
 import type { Hashes } from '../base/state-options.ts';
 
 /** The names of the service. Both sides hash them, so they must agree. */
@@ -52,7 +54,7 @@ const QOP = 'auth';
 type Stage = 'opening' | 'challenged' | 'done' | 'failed';
 
 export class DigestMd5 {
-  readonly #users: SaslUsers;
+  readonly #users: Passwords;
   readonly #hashes: Hashes;
   readonly #service: DigestService;
   #stage: Stage = 'opening';
@@ -60,7 +62,7 @@ export class DigestMd5 {
   /** Empty unless the exchange has succeeded. */
   userName = '';
 
-  constructor(users: SaslUsers, hashes: Hashes, service = CLIENT_SERVICE) {
+  constructor(users: Passwords, hashes: Hashes, service = CLIENT_SERVICE) {
     this.#users = users;
     this.#hashes = hashes;
     this.#service = service;

@@ -20,6 +20,14 @@ export class SaslUsers {
     return this.#passwords.size;
   }
 
+  get userNames(): readonly string[] {
+    return [...this.#passwords.keys()];
+  }
+
+  withNames(names: SaslNames): SaslUsers {
+    return new SaslUsers(this.#passwords, names);
+  }
+
   /** Returns null for an unknown user. */
   passwordOf(name: string): string | null {
     return this.#passwords.get(name) ?? null;

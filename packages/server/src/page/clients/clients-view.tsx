@@ -25,7 +25,7 @@ const SESSION_HEAD = [
   '#Ephemerals',
 ];
 
-export function ClientsView() {
+export function ClientsView({ allowsEdits }: { allowsEdits: boolean }) {
   return (
     <>
       <div class="title">
@@ -33,7 +33,7 @@ export function ClientsView() {
       </div>
       <Busiest />
       <Locks />
-      <Sessions />
+      <Sessions allowsEdits={allowsEdits} />
     </>
   );
 }
@@ -118,7 +118,7 @@ function Locks() {
   );
 }
 
-function Sessions() {
+function Sessions({ allowsEdits }: { allowsEdits: boolean }) {
   const [filter, setFilter] = useState('');
   const [opened, setOpened] = useState<SessionRow | null>(null);
   const reply = useReply('sessions', { filter: filter.trim().replace(/^#/, '') }, LIST_MS);
@@ -150,7 +150,9 @@ function Sessions() {
         </p>
       )}
       <Notes notes={notes} />
-      {opened !== null && <SessionDialog row={opened} onClose={() => setOpened(null)} />}
+      {opened !== null && (
+        <SessionDialog row={opened} allowsEdits={allowsEdits} onClose={() => setOpened(null)} />
+      )}
     </Card>
   );
 }

@@ -15,6 +15,7 @@
  *    exits if `exit` is set.
  */
 
+import type { ReloadReport } from './commands.ts';
 import type { JuteWriter } from '@zabra/protocol';
 import type { DiskRequest } from '../../log/disk.ts';
 import type { ProposedConfig } from '../../zab/ensemble-config.ts';
@@ -188,6 +189,10 @@ export class Ready {
   processTimes: () => ProcessTimes = () => ({ cpuMs: 0, busyMs: 0, ioBusyMs: 0 });
   /** Likewise: the cores that the process could use at its start, and its I/O threads. */
   processSize = { coreCount: 0, ioThreadCount: 0 };
+  /** Reads the files again for a super user, and calls `Peer.reload` before it returns. */
+  reload: (isPreview: boolean) => ReloadReport = () => {
+    return { error: 'this server has no files', changes: [], deferred: [], closedCount: 0 };
+  };
 
   /** Marks an output as having something for the driver to do this turn. */
   touch(output: Output): void {

@@ -110,22 +110,26 @@ export class Arrivals {
 
   #objectionTo(connection: ClientConnection, { challenge }: Arrival, state: State): string | null {
     const { database } = this.#server.state;
-    const { identities, saslUser, watches } = state;
+    const { identities, watches } = state;
     if (challenge === null || !isSame(challenge, state.challenge)) {
       return 'the state was exported for another connection';
     }
     if (!this.#authentication.provesSame(connection, state.remoteHost, identities)) {
       return "the proxy's address or certificate differs from that on the previous member";
     }
-    if (!isSame(this.#authentication.grantsOf(identities, saslUser, challenge), state.grants)) {
-      return "the member's authentication settings would not grant the same identities";
-    }
+    const ungranted = this.#whyUngranted(state);
+    if (ungranted !== null) return ungranted;
     if (state.speaksKeeper && database.keeper === null) return 'the member lacks Keeper features';
     const { count, bytes } = watches;
     if (count > 0 && !database.admitsWatches(connection.watcherId, bytes.length, count)) {
       return 'the member lacks the memory for the watches';
     }
     return this.#whyNobody ?? this.#whyIncomplete(state);
+  }
+
+  #whyUngranted({ identities, saslUser, challenge, grants }: State): string | null {
+    if (isSame(this.#authentication.grantsOf(identities, saslUser, challenge), grants)) return null;
+    return "the member's authentication settings would not grant the same identities";
   }
 
   #whyIncomplete({ zxid }: State): string | null {
@@ -136,7 +140,10 @@ export class Arrivals {
 
   /** The leader has answered the claim. */
   #onClaimed(connection: ClientConnection, state: State, askedMs: number, isValid: boolean): void {
-    const objection = isValid ? this.#whyIncomplete(state) : 'the leader does not know the state';
+    // A reload may have revoked the login while the leader was asked.
+    const objection = isValid
+      ? (this.#whyUngranted(state) ?? this.#whyIncomplete(state))
+      : 'the leader does not know the state';
     if (objection !== null) {
       this.#refuse(connection, objection);
       return;

@@ -22,7 +22,7 @@ import {
 import type { ApplyResult } from '../../ops/base/apply-result.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import { REPEATED_USER_LENGTH_MAX, VALUE_LENGTH_MAX } from '../context/text-limits.ts';
-import type { PendingRequest } from './client-connection.ts';
+import type { ClientConnection, PendingRequest } from './client-connection.ts';
 import type { ClientService } from './client-service.ts';
 
 type Server = Pick<ServerContext, 'config' | 'loader' | 'logWhole' | 'state'>;
@@ -53,25 +53,27 @@ interface Change {
   readonly znode?: string | null;
   readonly znode_type?: string | undefined;
   readonly acl?: string;
+  /** The session that a command is about. */
+  readonly target?: string;
 }
+
+type Author = Pick<PendingRequest, 'connection' | 'identities' | 'sessionHi' | 'sessionLo'>;
 
 type Entry = Change & Readonly<Record<string, unknown>>;
 
 /** `invoked`: this server does not learn the result. */
 type Outcome = 'success' | 'failure' | 'invoked';
 
-/** Logs the start or stop of the server. */
+/** Logs the start or stop of the server, or a reload that no client has asked for. */
 export function auditServer(
   user: string,
-  operation: 'serverStart' | 'serverStop',
+  operation: 'serverStart' | 'serverStop' | 'reload',
   result: Outcome,
 ): string {
   return `user=${printable(user)}\toperation=${operation}\tresult=${result}`;
 }
 
 export class AuditLog {
-  /** If true, request bodies must be kept, because a failure is logged from its request. */
-  readonly isOn: boolean;
   readonly #service: Pick<ClientService, 'isPaused'>;
   readonly #server: Server;
   readonly #reader: JuteReader;
@@ -81,15 +83,31 @@ export class AuditLog {
 
   constructor(server: Server, service: Pick<ClientService, 'isPaused'>) {
     this.#service = service;
-    this.isOn = server.config.auditEnabled;
     this.#server = server;
     this.#reader = new JuteReader(server.config.juteMaxBufferBytes);
-    if (this.isOn) {
-      server.state.database.onEphemeralGone = (hi, lo, path) => {
-        // Transactions replayed at startup were logged when they were first applied.
-        if (!server.loader.isLoading) this.#onEphemeralGone(`0x${int64Hex(hi, lo)}`, path);
-      };
-    }
+    this.onConfigured();
+  }
+
+  /** If true, request bodies must be kept, because a failure is logged from its request. */
+  get isOn(): boolean {
+    return this.#server.config.auditEnabled;
+  }
+
+  /** Call when `isOn` may have changed. */
+  onConfigured(): void {
+    const { state, loader } = this.#server;
+    const onGone = (hi: number, lo: number, path: string): void => {
+      // Transactions replayed at startup were logged when they were first applied.
+      if (!loader.isLoading) this.#onEphemeralGone(`0x${int64Hex(hi, lo)}`, path);
+    };
+    state.database.onEphemeralGone = this.isOn ? onGone : null;
+  }
+
+  /** Logs a super user's command, or its refusal. */
+  onCommand(connection: ClientConnection, change: Change, outcome: Outcome): void {
+    const { hi: sessionHi = 0, lo: sessionLo = 0 } = connection.session ?? {};
+    const { identities } = connection;
+    this.#writeAll({ connection, identities, sessionHi, sessionLo }, [change], outcome);
   }
 
   /** Called when a write is submitted for ordering. */
@@ -104,8 +122,8 @@ export class AuditLog {
 
   /** Called when a write has been applied or has failed. */
   onApplied(pending: PendingRequest, result: ApplyResult): void {
-    if (!this.isOn) return;
-    this.#inFlight.delete(pending);
+    // A write is logged if the log was on when it was submitted.
+    if (this.#inFlight.size === 0 || !this.#inFlight.delete(pending)) return;
     const outcome = result.code === ErrorCode.OK ? 'success' : 'failure';
     this.#writeAll(pending, this.#changes(pending, result), outcome);
   }
@@ -126,7 +144,7 @@ export class AuditLog {
     this.#inFlight.clear();
   }
 
-  #writeAll(pending: PendingRequest, changes: readonly Change[], outcome: Outcome): void {
+  #writeAll(pending: Author, changes: readonly Change[], outcome: Outcome): void {
     const { connection, identities, sessionHi, sessionLo } = pending;
     const { providers } = this.#server.state.database;
     const who = { session: `0x${int64Hex(sessionHi, sessionLo)}`, ip: connection.remoteHost };
@@ -222,7 +240,7 @@ export class AuditLog {
       this.#unconfirmed.push([entry, outcome]);
       return;
     }
-    const order = ['session', 'user', 'ip', 'operation', 'znode', 'znode_type', 'acl'];
+    const order = ['session', 'user', 'ip', 'operation', 'znode', 'znode_type', 'acl', 'target'];
     const parts = order.flatMap((key) => {
       const value = entry[key];
       return value === undefined || value === null

@@ -14,7 +14,7 @@ import {
   utf8Encode,
 } from '@zabra/protocol';
 import { type AuthOutcome, SASL_SCHEME } from '../../ops/identity/auth.ts';
-import { DigestMd5 } from '../../ops/identity/digest-md5.ts';
+import { DigestMd5, type Passwords } from '../../ops/identity/digest-md5.ts';
 import { DIGEST_SCHEME } from '../../ops/identity/digest-provider.ts';
 import { ENSEMBLE_SCHEME } from '../../ops/identity/ensemble-provider.ts';
 import type { PeerCode } from '../../ops/base/peer-operations.ts';
@@ -49,13 +49,19 @@ const CREATE_BYTES_MIN = 48;
 
 export class Authentication {
   readonly #server: Server;
-  readonly #config: AuthenticationConfig;
+  /** An exchange that began before a reload is checked against the users after it. */
+  readonly #passwords: Passwords = {
+    passwordOf: (name) => this.#config.saslUsers?.passwordOf(name) ?? null,
+  };
   /** When a client that expected another ensemble was last logged. */
   #lastElsewhereMs: number = -ELSEWHERE_LOG_INTERVAL_MS;
 
   constructor(server: Server) {
     this.#server = server;
-    this.#config = server.config.authentication;
+  }
+
+  get #config(): AuthenticationConfig {
+    return this.#server.config.authentication;
   }
 
   /** Called when a connection opens. `proven` holds its TLS identities, or is null without TLS. */
@@ -112,7 +118,7 @@ export class Authentication {
   onSasl(connection: ClientConnection, token: Uint8Array): SaslAnswer {
     const { saslUsers } = this.#config;
     if (saslUsers === null) return NOTHING;
-    connection.sasl ??= new DigestMd5(saslUsers, this.#server.hashes);
+    connection.sasl ??= new DigestMd5(this.#passwords, this.#server.hashes);
     const { sasl } = connection;
     connection.isLoggingIn = true;
     const answer = sasl.answer(token);
@@ -156,7 +162,13 @@ export class Authentication {
    * moves only between members that agree on it, so a restart still revokes a removed user.
    */
   grantsOf(identities: readonly Id[], saslUser: string | null, salt: Uint8Array): Uint8Array {
-    const { config, state, hashes } = this.#server;
+    const text = `[${JSON.stringify([...salt])},${this.grantsText(identities, saslUser)}]`;
+    return this.#server.hashes.hash('sha256', utf8Encode(text));
+  }
+
+  /** What `grantsOf` hashes. It contains the password. */
+  grantsText(identities: readonly Id[], saslUser: string | null): string {
+    const { config, state } = this.#server;
     const { schemes, saslUsers, kerberos } = this.#config;
     const ofIdentities = identities.map((identity) =>
       identity.scheme === DIGEST_SCHEME
@@ -167,7 +179,7 @@ export class Authentication {
       saslUser === null
         ? null
         : [(kerberos ?? saslUsers?.names)?.identityOf(saslUser), saslUsers?.passwordOf(saslUser)];
-    return hashes.hash('sha256', utf8Encode(JSON.stringify([[...salt], ofIdentities, ofLogin])));
+    return `${JSON.stringify(ofIdentities)},${JSON.stringify(ofLogin)}`;
   }
 
   /** Whether a new connection has the address and the certificate of the one that it replaces. */

@@ -24,7 +24,11 @@ export class CannedReplies {
     this.#server = server;
   }
 
-  of(connection: ClientConnection, request: OpRequest, code: PeerCode): PendingRequest {
+  of(
+    connection: ClientConnection,
+    request: OpRequest,
+    code: PendingRequest['err'],
+  ): PendingRequest {
     const canned = new PendingRequest(connection, 'canned', request, NO_BODY, this.#server.nowMs());
     canned.err = code;
     return canned;

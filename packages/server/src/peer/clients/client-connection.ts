@@ -20,6 +20,7 @@ import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import type { OpRequest } from '../../ops/base/request.ts';
 import { LIGHT_BYTES, OBJECT_BYTES, READ_BYTES } from '../../ops/base/tuning.ts';
 import type { Watcher } from '../../ops/base/watcher.ts';
+import type { CommandRefusal } from '../api/commands.ts';
 import { writeControl } from '../api/proxy-frames.ts';
 import type { Output, Ready, SharedBytes } from '../api/ready.ts';
 import { CLOSE_REASONS, type CloseReason } from '../context/close-reasons.ts';
@@ -410,11 +411,11 @@ export class PendingRequest implements OpRequest {
   /** The whole reply of a request that was finished before an earlier one; null otherwise. */
   reply: Uint8Array | null = null;
   /** The code of a canned reply. For a write, overrides the code of a refusal unless OK. */
-  err: PeerCode = 0;
+  err: PeerCode | CommandRefusal = 0;
   /** The zxid in a canned reply's header; ZXID_CURRENT means the last one applied at send time. */
   replyZxid: number = ZXID_CURRENT;
-  /** The token in a canned SASL reply. */
-  saslToken: Uint8Array | null = null;
+  /** The token in a canned SASL reply, or the answer to a super user's command. */
+  replyBody: Uint8Array | null = null;
   /** If nonzero, a canned multi reply reports `err` in this many results, not in its header. */
   partCount = 0;
   /** The connection closes after this reply, which is always the last in its queue. */

@@ -28,12 +28,12 @@ export class ClientConnections {
   #nextSweepMs = 0;
 
   constructor(server: ServerContext) {
-    const { maxCnxns, maxClientCnxns } = server.config;
+    const { config } = server;
     this.log = new ConnectionLog(server);
-    this.proxies = new ProxyAllowance(maxClientCnxns);
+    this.proxies = new ProxyAllowance(config);
     this.#server = server;
-    this.#plainLimits = new ConnectionLimits(maxCnxns, maxClientCnxns);
-    this.#secureLimits = new ConnectionLimits(maxCnxns, maxClientCnxns);
+    this.#plainLimits = new ConnectionLimits(config);
+    this.#secureLimits = new ConnectionLimits(config);
   }
 
   get count(): number {

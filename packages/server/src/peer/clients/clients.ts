@@ -8,6 +8,7 @@
 import type { ConnectRequest, FrameFault, Id } from '@zabra/protocol';
 import { foreignProtocol, JuteReader, OpCode, readConnectRequest } from '@zabra/protocol';
 import { RequestKind } from '../../ops/table.ts';
+import type { LiveConfig } from '../api/commands.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import { WrongProtocolLog } from '../context/wrong-protocol-log.ts';
 import { Admission } from './admission.ts';
@@ -262,6 +263,26 @@ export class Clients implements ConnectionOwner {
         'either a malformed message or too large to process ' +
         `(length is greater than jute.maxbuffer=${limit})`,
     );
+  }
+
+  /**
+   * Applies new settings. A connection whose login no longer grants the same is closed, so that its
+   * client logs in again under the new rules; its session remains. Returns their number.
+   */
+  reload(next: LiveConfig): number {
+    const { config, state } = this.#server;
+    const grantsOf = ({ identities, saslUser }: ClientConnection): string =>
+      this.#authentication.grantsText(identities, saslUser);
+    const open = [...this.connections()].filter(({ isClosed }) => !isClosed);
+    const before = open.map(grantsOf);
+    const { auditEnabled, authentication, fourLetterWords, superDigest } = next;
+    const limits = { maxClientCnxns: next.maxClientCnxns, maxCnxns: next.maxCnxns };
+    Object.assign(config, limits, { auditEnabled, authentication, fourLetterWords, superDigest });
+    state.database.providers.configure(superDigest, authentication.schemes);
+    this.requests.audit.onConfigured();
+    const changed = open.filter((connection, index) => grantsOf(connection) !== before[index]);
+    for (const connection of changed) connection.close('login_changed');
+    return changed.length;
   }
 
   /** A serving role has ended; new clients wait for the next one until `untilMs`. */

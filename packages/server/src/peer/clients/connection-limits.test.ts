@@ -9,7 +9,7 @@ import { ConnectionLimits } from './connection-limits.ts';
 
 describe('ConnectionLimits', () => {
   it('reports which limit is reached, and frees a slot when a connection closes', () => {
-    const limits = new ConnectionLimits(3, 2);
+    const limits = new ConnectionLimits({ maxCnxns: 3, maxClientCnxns: 2 });
     assert.equal(limits.onOpen('a'), null);
     assert.equal(limits.onOpen('a'), null);
     assert.match(
@@ -26,7 +26,7 @@ describe('ConnectionLimits', () => {
   });
 
   it('treats a limit of 0 as unlimited', () => {
-    const limits = new ConnectionLimits(0, 0);
+    const limits = new ConnectionLimits({ maxCnxns: 0, maxClientCnxns: 0 });
     for (let count = 0; count < 1000; count++) assert.equal(limits.onOpen('a'), null);
   });
 });

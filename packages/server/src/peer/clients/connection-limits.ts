@@ -4,6 +4,11 @@
  * closed.
  */
 
+import type { PeerConfig } from '../api/peer-config.ts';
+
+/** A reload may change them; connections that are already open stay. */
+export type Limits = Pick<PeerConfig, 'maxCnxns' | 'maxClientCnxns'>;
+
 export interface TooMany {
   /** The per-address limit is reached, whether or not the total limit is. */
   readonly isOfHost: boolean;
@@ -13,15 +18,12 @@ export interface TooMany {
 }
 
 export class ConnectionLimits {
-  readonly #countMax: number;
-  readonly #perHostMax: number;
+  readonly #config: Limits;
   readonly #perHost = new Map<string, number>();
   #count = 0;
 
-  /** 0 is no limit. */
-  constructor(countMax: number, perHostMax: number) {
-    this.#countMax = countMax;
-    this.#perHostMax = perHostMax;
+  constructor(config: Limits) {
+    this.#config = config;
   }
 
   /**
@@ -31,13 +33,14 @@ export class ConnectionLimits {
   onOpen(host: string, affordable = Number.POSITIVE_INFINITY): TooMany | null {
     const fromHost = this.#perHost.get(host) ?? 0;
     const all = this.#count;
+    const { maxCnxns, maxClientCnxns } = this.#config;
     this.#perHost.set(host, fromHost + 1);
     this.#count++;
-    const isOfHost = this.#perHostMax > 0 && fromHost >= this.#perHostMax;
-    if (this.#countMax > 0 && all >= this.#countMax) {
+    const isOfHost = maxClientCnxns > 0 && fromHost >= maxClientCnxns;
+    if (maxCnxns > 0 && all >= maxCnxns) {
       return {
         isOfHost,
-        reason: `Too many connections ${all} - max is ${this.#countMax} (maxCnxns)`,
+        reason: `Too many connections ${all} - max is ${maxCnxns} (maxCnxns)`,
       };
     }
     if (fromHost >= affordable) {
@@ -47,8 +50,8 @@ export class ConnectionLimits {
     if (!isOfHost) return null;
     return {
       isOfHost,
-      reason: `Too many connections from ${host} - max is ${this.#perHostMax} (maxClientCnxns)`,
-      excessCount: fromHost + 1 - this.#perHostMax,
+      reason: `Too many connections from ${host} - max is ${maxClientCnxns} (maxClientCnxns)`,
+      excessCount: fromHost + 1 - maxClientCnxns,
     };
   }
 

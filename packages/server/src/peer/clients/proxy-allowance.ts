@@ -6,7 +6,7 @@
  */
 
 import type { ClientConnection } from './client-connection.ts';
-import type { TooMany } from './connection-limits.ts';
+import type { Limits, TooMany } from './connection-limits.ts';
 
 /** This many of the proxies' own connections from one address do not count as clients. */
 const WATCHER_COUNT_MAX = 8;
@@ -18,13 +18,13 @@ interface ProxyHost {
 
 export class ProxyAllowance {
   memberCount = (): number => 1;
-  readonly #perHostMax: number;
+  readonly #limits: Limits;
   readonly #hosts = new Map<string, ProxyHost>();
   /** The connections that are over the limit, unless they are a proxy's own. */
   readonly #excesses = new Map<ClientConnection, TooMany>();
 
-  constructor(perHostMax: number) {
-    this.#perHostMax = perHostMax;
+  constructor(limits: Limits) {
+    this.#limits = limits;
   }
 
   /** The connection has turned out to come from a proxy. */
@@ -48,7 +48,7 @@ export class ProxyAllowance {
   tolerates(connection: ClientConnection, limit: TooMany): boolean {
     const host = this.#hosts.get(connection.remoteHost);
     const { excessCount = Number.POSITIVE_INFINITY } = limit;
-    const roomCount = this.#perHostMax * (this.memberCount() - 1) + WATCHER_COUNT_MAX;
+    const roomCount = this.#limits.maxClientCnxns * (this.memberCount() - 1) + WATCHER_COUNT_MAX;
     if (host === undefined || excessCount > roomCount) return false;
     if (excessCount > Math.min(host.watchers.size, WATCHER_COUNT_MAX)) {
       this.#excesses.set(connection, limit);

@@ -81,6 +81,10 @@ class ReadOnlySequencer implements WriteSequencer {
     pending.connection.close('not_serving');
   }
 
+  endSession(): void {
+    // Only a quorum can end a global session. The command reports that it is still open.
+  }
+
   upgrade(): void {
     // No write that could need an upgrade gets this far.
   }

@@ -147,11 +147,11 @@ export class Replies {
   }
 
   #writeCanned(canned: PendingRequest): void {
-    const { connection, opcode, cxid, replyZxid, receivedMs } = canned;
+    const { connection, opcode, cxid, replyZxid, receivedMs, replyBody } = canned;
     const zxid = replyZxid === ZXID_CURRENT ? this.#server.state.lastProcessedZxid : replyZxid;
     const frame = connection.beginReply(cxid);
     // A failed exchange is answered with a body as well.
-    if (opcode === OpCode.sasl) connection.bytes.bytes(canned.saslToken);
+    if (opcode === OpCode.sasl || replyBody !== null) connection.bytes.bytes(replyBody);
     const { err, partCount } = canned;
     if (partCount > 0) writeRefusedMulti(connection.bytes, partCount, err);
     connection.endReply(frame, zxid, partCount > 0 ? ErrorCode.OK : err, true);

@@ -7,12 +7,14 @@
  */
 
 import {
+  COMMAND_OPCODE,
   copyBytes,
   ErrorCode,
   JuteReader,
   OpCode,
   opName,
   readAuthPacket,
+  utf8Encode,
   Xid,
   ZXID_NONE,
 } from '@zabra/protocol';
@@ -43,6 +45,7 @@ import type { LocalSessions } from './local-sessions.ts';
 import type { Scheduler } from './scheduler.ts';
 import { Replies } from './replies.ts';
 import type { RequestParts } from './request-parts.ts';
+import { SuperCommands } from './super-commands.ts';
 import { type AnswerSink, UnansweredRequests } from './unanswered-requests.ts';
 import type { WriteSequencer } from './write-sequencer.ts';
 
@@ -60,6 +63,7 @@ export class Requests implements AnswerSink {
   opener: SessionOpener | null = null;
   onControl: ConnectionOwner['requests']['onFrame'] = () => false;
   readonly admission: Admission;
+  readonly audit: AuditLog;
   readonly unanswered: UnansweredRequests;
   readonly #service: ClientService;
   readonly #server: ServerContext;
@@ -72,7 +76,7 @@ export class Requests implements AnswerSink {
   readonly #reader: JuteReader;
   readonly #replies: Replies;
   readonly #delayed: DelayedReads;
-  readonly #audit: AuditLog;
+  readonly #commands: SuperCommands;
   readonly #canned: CannedReplies;
   /** The current request has lost its body. */
   #isOversized = false;
@@ -93,7 +97,8 @@ export class Requests implements AnswerSink {
     this.#delayed = new DelayedReads(server.state, this.#replies);
     this.#service = parts.service;
     this.unanswered = new UnansweredRequests(server, parts.service, this);
-    this.#audit = new AuditLog(server, parts.service);
+    this.audit = new AuditLog(server, parts.service);
+    this.#commands = new SuperCommands(parts, this.audit);
     this.#canned = new CannedReplies(server);
   }
 
@@ -201,7 +206,7 @@ export class Requests implements AnswerSink {
   /** The clients of the last role go on under a new one. Their tentative results are certain. */
   resubmit(): void {
     this.#resumedMs = this.#server.nowMs();
-    this.#audit.confirm();
+    this.audit.confirm();
     // A proposal that this role has not applied was never acknowledged.
     this.#delayed.release(Number.POSITIVE_INFINITY);
     this.unanswered.resubmit();
@@ -215,7 +220,7 @@ export class Requests implements AnswerSink {
   /** For a disconnected client, only closeSession is resubmitted. */
   resubmitRequest(pending: PendingRequest): void {
     const isWanted = pending.connection.awaitsReply || pending.opcode === OpCode.closeSession;
-    this.#audit.onWithdrawn(pending);
+    this.audit.onWithdrawn(pending);
     if (isWanted) this.#order(pending, pending);
     else this.admission.onEnded(pending);
   }
@@ -225,7 +230,7 @@ export class Requests implements AnswerSink {
     this.unanswered.clear();
     this.admission.forgetAll();
     this.#delayed.forgetAll();
-    this.#audit.onRoleEnded();
+    this.audit.onRoleEnded();
   }
 
   /** From AnswerSink. */
@@ -244,7 +249,7 @@ export class Requests implements AnswerSink {
       return;
     }
     // Audit the change even if the client has disconnected.
-    this.#audit.onApplied(pending, result);
+    this.audit.onApplied(pending, result);
     if (!connection.awaitsReply) return;
     if (result.code === ErrorCode.SESSIONMOVED) {
       // The session has moved. This error code is never sent to the client (trap 6).
@@ -351,7 +356,7 @@ export class Requests implements AnswerSink {
     const kind = this.admission.holds(request.end - start + hiddenBytes) ? 'held' : 'order';
     // The reply to a multi depends on the request body, and the reply to a sync echoes it.
     const isNeeded = kind === 'held' || opcode === OpCode.multi || opcode === OpCode.sync;
-    const keeps = isNeeded || this.order?.keepsBodies === true || this.#audit.isOn;
+    const keeps = isNeeded || this.order?.keepsBodies === true || this.audit.isOn;
     const body = keeps ? copyBytes(buffer, start, bodyEnd) : NO_BODY;
     const pending = new PendingRequest(connection, kind, request, body, this.#server.nowMs());
     pending.orderedBytes += hiddenBytes;
@@ -374,7 +379,7 @@ export class Requests implements AnswerSink {
         // The flag survives resubmission to another role, when the session may already have ended.
         pending.isOfLocalSession ||= this.#locals.has(pending.sessionHi, pending.sessionLo);
       }
-      if (this.#audit.isOn) this.#audit.onSubmitted(pending);
+      if (this.audit.isOn) this.audit.onSubmitted(pending);
       unanswered.submit(pending, request);
     }
   }
@@ -472,7 +477,7 @@ export class Requests implements AnswerSink {
       answer.code,
       answer.code !== ErrorCode.OK,
     );
-    canned.saslToken = answer.token;
+    canned.replyBody = answer.token;
     return this.#answer(canned);
   }
 
@@ -484,7 +489,7 @@ export class Requests implements AnswerSink {
     pending.err = code;
     pending.replyZxid = ZXID_OF_AUTH;
     pending.closes = code !== ErrorCode.OK;
-    pending.saslToken = token;
+    pending.replyBody = token;
     this.#settle(pending, 'canned');
     if (!pending.closes) this.#scheduler.later(connection);
   }
@@ -497,7 +502,17 @@ export class Requests implements AnswerSink {
     return this.#answer(this.#canned.ofAuth(connection, request, code, true));
   }
 
+  #onCommand(connection: ClientConnection, request: CurrentRequest): boolean {
+    const text = this.#reader.reset(request.buffer, request.start, request.end).string();
+    const reply = this.#commands.run(connection, text ?? '');
+    const isDone = typeof reply === 'string';
+    const canned = this.#canned.of(connection, request, isDone ? ErrorCode.OK : reply);
+    if (isDone) canned.replyBody = utf8Encode(reply);
+    return this.#answer(canned) && !connection.isClosed;
+  }
+
   #onUnknown(connection: ClientConnection, request: CurrentRequest): boolean {
+    if (request.opcode === COMMAND_OPCODE) return this.#onCommand(connection, request);
     this.#server.stats.unknownOpcodeCount++;
     const what = `a request of unknown type ${request.opcode}`;
     this.#log('ZooKeeperServer', `Closing ${connection.address} after ${what}`);

@@ -32,6 +32,8 @@ export interface WriteSequencer {
   submit(pending: PendingRequest, request: OpRequest): void;
   /** Submits the createSession that makes a local session global. No client awaits the result. */
   upgrade(request: OpRequest, timeoutMs: number): void;
+  /** Submits the closeSession with which a super user ends a session. No client awaits it. */
+  endSession(request: OpRequest): void;
   /** Calls back once this server has applied all transactions committed before the sync. */
   sync(request: OpRequest, answer: () => void): void;
   /** Asks the leader to make this server the session's owner. */

@@ -36,6 +36,7 @@ export const CLOSE_REASONS = {
   overload: abrupt("The client's requests or watches needed too much memory or time"),
   slow_reader: abrupt('The unsent output exceeded `zabra.clientOutputBytesMax`'),
   auth_failed: flushing('The client failed to authenticate, or did not although it must'),
+  login_changed: flushing("A reload changed or revoked what the client's login grants"),
   wrong_ensemble: abrupt('The client asked for an ensemble with another name'),
   unknown_request: flushing('The client sent a request of an unknown type'),
   malformed: abrupt('The client sent a frame that is too long or cannot be decoded'),

@@ -36,6 +36,7 @@ export interface PeerSeed {
 }
 
 export class ServerContext {
+  /** A reload assigns the fields of `LiveConfig`. */
   readonly config: PeerConfig;
   readonly ready = new Ready();
   readonly stats = new ServerStats((path) => this.state.database.tree.nodes.find(path) !== 0);
@@ -54,7 +55,7 @@ export class ServerContext {
   readonly #thread: string;
 
   constructor(seed: PeerSeed, listener: StorageListener, nowMs: number, wallMs: number) {
-    const { config } = seed;
+    const config = { ...seed.config };
     this.config = config;
     const options = { ...stateOptions(config, seed.seed), newSlab: seed.newSlab };
     this.state = new ReplicatedState(options, seed.hashes);

@@ -127,6 +127,8 @@ export class ServerStats {
   /** The process's open files, as last reported by the system; -1 is unknown. */
   openFileCount = -1;
   openFileCountMax = -1;
+  /** One of `SettingsState`, as last reported by the driver. */
+  settingsState = 0;
 
   /** Size of replies and events sent to clients, bytes; -1 before the first. */
   lastResponseBytes = -1;

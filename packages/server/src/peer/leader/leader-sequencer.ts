@@ -144,6 +144,10 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     this.#order(request, null, this);
   }
 
+  endSession(request: OpRequest): void {
+    this.#order(request, null, this);
+  }
+
   /** Orders a request that a learner forwarded; the learner receives it as a transaction. */
   onForwarded(owner: SessionOwner, request: OpRequest): void {
     this.#order(request, null, owner);

@@ -69,6 +69,10 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
     this.#learner.forward(request);
   }
 
+  endSession(request: OpRequest): void {
+    this.#learner.forward(request);
+  }
+
   /** Also for the clients of our observers. */
   sync(request: OpRequest, answer: () => void): void {
     this.#syncs.push(answer);

@@ -256,6 +256,11 @@ const OWN_METRICS: readonly MetricSpec[] = [
     (v) => v.server.reader.list('snap').filter((name) => parseKeptName(name) !== null).length,
   ),
   gauge(
+    'zabra_settings_state',
+    'The files and the running settings: 0 same, 1 reload needed, 2 restart needed, 3 invalid',
+    (v) => v.stats.settingsState,
+  ),
+  gauge(
     'zabra_restore_wait_ms',
     'Time for which new sessions wait after a restore, in milliseconds; 0 once they are accepted',
     (v) => guardedMs(v.server.state.database.sessions),

@@ -13,6 +13,8 @@ import { makeDirectory } from '../../../config/make-directory.ts';
 import { readMyid } from '../../../config/myid-file.ts';
 import { parseProperties } from '../../../config/properties-file.ts';
 import { type Protection, protectionsIn } from '../../../config/protection-keys.ts';
+import type { ServerSettings } from '../../../config/settings.ts';
+import { loadSettings } from '../../../config/zoo-cfg.ts';
 import { readBase, readConfigText } from '../../../host/config-parts.ts';
 import { checkHeapVariables, fitHeap } from '../../../host/memory-limit.ts';
 import { replaceFiles } from '../../../host/server-files.ts';
@@ -72,9 +74,22 @@ export function preparePod(start: PodStart): string[] {
   return [...superDigestFlags(login, base, environment), zooCfg];
 }
 
+/** The settings with which the pod would start now, if `shared` were its shared zoo.cfg. */
+export function readPodSettings(start: PodStart, shared: string): ServerSettings {
+  const { plan, home, adminPasswordFile, environment } = start;
+  const base = withPodLines(shared, environment);
+  const zooCfg = path.join(home, 'conf', 'zoo.cfg');
+  const args = [...superDigestFlags(adminLogin(adminPasswordFile), base, environment), zooCfg];
+  return loadSettings(args, environment, '', 'serve', podZooCfg(base, plan, listedIn(zooCfg)));
+}
+
 /** The zoo.cfg of this pod without the members. Throws a ConfigError. */
 export function sharedZooCfg({ config, environment }: PodStart): string {
-  return withVariableLines(withLoginLines(readBase(config), environment), environment);
+  return withPodLines(readBase(config), environment);
+}
+
+function withPodLines(shared: string, environment: PodStart['environment']): string {
+  return withVariableLines(withLoginLines(shared, environment), environment);
 }
 
 /** Whether the pod has never run on this volume, or was removed from the ensemble since. */

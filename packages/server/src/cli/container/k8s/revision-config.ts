@@ -17,5 +17,13 @@ export function revisionConfig(configDirectory: string, copyBase64 = ''): Buffer
   if (copyBase64 === '') return null;
   const copy = Buffer.from(copyBase64, 'base64');
   const current = orElse('', () => fs.readFileSync(path.join(configDirectory, 'checksum'), 'utf8'));
-  return createHash('sha256').update(copy).digest('hex') === current ? null : copy;
+  return createHash('sha256').update(copy).digest('hex') === current
+    ? null
+    : withLive(configDirectory, copy);
+}
+
+/** The chart keeps the settings that pods reload in a file of their own, and not in the copy. */
+function withLive(configDirectory: string, copy: Buffer): Buffer {
+  const live = orElse(null, () => fs.readFileSync(path.join(configDirectory, 'live.cfg')));
+  return live === null ? copy : Buffer.concat([live, Buffer.from('\n'), copy]);
 }

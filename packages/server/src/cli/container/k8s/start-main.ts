@@ -13,6 +13,7 @@ import { readMemberCount } from './member-count.ts';
 import type { OpenMemberFlags } from './open-members.ts';
 import { type PodFlags, type PodPlan, planOf } from './pod-config.ts';
 import { useLogins } from './pod-logins.ts';
+import { podSource } from './pod-reload.ts';
 import { type PodStart, preparePod } from './pod-start.ts';
 import { ignoredVariables } from './pod-variables.ts';
 import { revisionConfig } from './revision-config.ts';
@@ -30,12 +31,11 @@ export interface StartFlags
 export async function runStart(flags: StartFlags): Promise<void> {
   const machine = { environment: process.env, memoryLimitBytes: memoryLimitBytes() };
   let args: string[];
-  let plan: PodPlan;
+  let start: PodStart;
   try {
     useLogins(process.env);
     const members = flags.membersFile === '' ? flags.members : readMemberCount(flags.membersFile);
-    plan = planOf({ ...flags, members });
-    const start = { ...flags, ...machine, plan };
+    start = { ...flags, ...machine, plan: planOf({ ...flags, members }) };
     if ((flags.omitted ?? []).length > 0) await askRunningPods(start);
     args = prepareOwnRevision(start) ?? preparePod(start);
   } catch (error) {
@@ -45,7 +45,7 @@ export async function runStart(flags: StartFlags): Promise<void> {
   }
   const ignored = ignoredVariables(process.env).join(', ');
   if (ignored !== '') process.stderr.write(`Ignoring ${ignored}: set these in zoo.cfg instead\n`);
-  await runServer(args, await companionOf(flags, plan));
+  await runServer(args, await companionOf(flags, start.plan), podSource(start));
 }
 
 async function companionOf(flags: StartFlags, plan: PodPlan): Promise<Companion> {
