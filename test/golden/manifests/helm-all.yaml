@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ioThreads=2 --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set console.enabled=true --set console.url=https://zk.example.com --set console.existingSecret=zk-console --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources 437f080368ce2240
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ioThreads=2 --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set console.enabled=true --set console.url=https://zk.example.com --set console.existingSecret=zk-console --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources ec403cc405620944
 ---
 # Source: zookeeper/templates/network-policy.yaml
 apiVersion: networking.k8s.io/v1
@@ -150,30 +150,31 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: zookeeper
 data:
+  live.cfg: |
+    maxClientCnxns=60
+    4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro,hash,topc
+    zabra.logLevel=info
   zoo.cfg: |
     dataDir=/var/lib/zookeeper/data
     dataLogDir=/log
     tickTime=2000
     initLimit=10
     syncLimit=5
-    maxClientCnxns=60
     minSessionTimeout=4000
     maxSessionTimeout=40000
     autopurge.snapRetainCount=5
     autopurge.purgeInterval=1
-    4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro,hash,topc
     standaloneEnabled=false
     reconfigEnabled=true
     quorumListenOnAllIPs=true
     zabra.emptyNeedsAllVoters=true
     zabra.healthPort=8080
-    zabra.logLevel=info
     zabra.ioThreads=2
     quorum.auth.enableSasl=true
     quorum.auth.learnerRequireSasl=true
     quorum.auth.serverRequireSasl=true
     extendedTypesEnabled=true
-  checksum: "a832d9314ff385cd2e9b38d241e488ab44df8cc4c9fbb6fa0be44c527e5ffd29"
+  checksum: "60a59163f85d9ad15a2df078fb1bec4ad5ab21db79bbf76c5c94c898146f8e08"
   members: "5"
   replicas: "5"
   fixed: "ordinals.start=1,persistence.enabled=true,persistence.layout=zabra,containerPorts.client=2181,containerPorts.follower=2888,containerPorts.election=3888,persistence.existingClaim=,persistence.dataLogDir.existingClaim="
@@ -534,9 +535,9 @@ metadata:
     zabra/access: 404081ca/1
     zabra/chart: zookeeper
     zabra/layout: zabra
-    zabra/pod-checksum: 4466920dee77281398a9d84f01a09224e71c74a93066bbada991a24567f0aa33
+    zabra/pod-checksum: 84e8ab1fb87c7603a1db144a21ddc2f2d9994a5bd39acb77dd59a1656008c5a3
     zabra/replicas: "5"
-    zabra/values: beeb2290/1
+    zabra/values: 3dc72eae/1
 spec:
   serviceName: my-zookeeper-headless
   replicas: 5
@@ -561,7 +562,7 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: zookeeper
       annotations:
-        checksum/configuration: "a832d9314ff385cd2e9b38d241e488ab44df8cc4c9fbb6fa0be44c527e5ffd29"
+        checksum/configuration: "60a59163f85d9ad15a2df078fb1bec4ad5ab21db79bbf76c5c94c898146f8e08"
         checksum/logins: "44a205398840ce01e5e35aace4a0ed5faff27dd22625e7095b0d5a4bdfd9e9c7"
     spec:
       serviceAccountName: "my-zookeeper"
@@ -629,7 +630,7 @@ spec:
         - name: ZABRA_FIRST_ORDINAL
           value: "1"
         - name: ZABRA_REVISION_CONFIG
-          value: ZGF0YURpcj0vdmFyL2xpYi96b29rZWVwZXIvZGF0YQpkYXRhTG9nRGlyPS9sb2cKdGlja1RpbWU9MjAwMAppbml0TGltaXQ9MTAKc3luY0xpbWl0PTUKbWF4Q2xpZW50Q254bnM9NjAKbWluU2Vzc2lvblRpbWVvdXQ9NDAwMAptYXhTZXNzaW9uVGltZW91dD00MDAwMAphdXRvcHVyZ2Uuc25hcFJldGFpbkNvdW50PTUKYXV0b3B1cmdlLnB1cmdlSW50ZXJ2YWw9MQo0bHcuY29tbWFuZHMud2hpdGVsaXN0PXJ1b2ssc3J2cixzdGF0LG1udHIsY29uZixpc3JvLGhhc2gsdG9wYwpzdGFuZGFsb25lRW5hYmxlZD1mYWxzZQpyZWNvbmZpZ0VuYWJsZWQ9dHJ1ZQpxdW9ydW1MaXN0ZW5PbkFsbElQcz10cnVlCnphYnJhLmVtcHR5TmVlZHNBbGxWb3RlcnM9dHJ1ZQp6YWJyYS5oZWFsdGhQb3J0PTgwODAKemFicmEubG9nTGV2ZWw9aW5mbwp6YWJyYS5pb1RocmVhZHM9MgpxdW9ydW0uYXV0aC5lbmFibGVTYXNsPXRydWUKcXVvcnVtLmF1dGgubGVhcm5lclJlcXVpcmVTYXNsPXRydWUKcXVvcnVtLmF1dGguc2VydmVyUmVxdWlyZVNhc2w9dHJ1ZQpleHRlbmRlZFR5cGVzRW5hYmxlZD10cnVl
+          value: ZGF0YURpcj0vdmFyL2xpYi96b29rZWVwZXIvZGF0YQpkYXRhTG9nRGlyPS9sb2cKdGlja1RpbWU9MjAwMAppbml0TGltaXQ9MTAKc3luY0xpbWl0PTUKbWluU2Vzc2lvblRpbWVvdXQ9NDAwMAptYXhTZXNzaW9uVGltZW91dD00MDAwMAphdXRvcHVyZ2Uuc25hcFJldGFpbkNvdW50PTUKYXV0b3B1cmdlLnB1cmdlSW50ZXJ2YWw9MQpzdGFuZGFsb25lRW5hYmxlZD1mYWxzZQpyZWNvbmZpZ0VuYWJsZWQ9dHJ1ZQpxdW9ydW1MaXN0ZW5PbkFsbElQcz10cnVlCnphYnJhLmVtcHR5TmVlZHNBbGxWb3RlcnM9dHJ1ZQp6YWJyYS5oZWFsdGhQb3J0PTgwODAKemFicmEuaW9UaHJlYWRzPTIKcXVvcnVtLmF1dGguZW5hYmxlU2FzbD10cnVlCnF1b3J1bS5hdXRoLmxlYXJuZXJSZXF1aXJlU2FzbD10cnVlCnF1b3J1bS5hdXRoLnNlcnZlclJlcXVpcmVTYXNsPXRydWUKZXh0ZW5kZWRUeXBlc0VuYWJsZWQ9dHJ1ZQ==
         - name: ZK_CLI_COMPAT
           value: ""
         - name: ZOO_CLIENT_PASSWORD_FILE

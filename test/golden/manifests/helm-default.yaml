@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 437f080368ce2240
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources ec403cc405620944
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -89,28 +89,29 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: zookeeper
 data:
+  live.cfg: |
+    maxClientCnxns=60
+    4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro,hash,topc
+    zabra.logLevel=info
   zoo.cfg: |
     dataDir=/var/lib/zookeeper/data
     dataLogDir=/var/lib/zookeeper/log
     tickTime=2000
     initLimit=10
     syncLimit=5
-    maxClientCnxns=60
     minSessionTimeout=4000
     maxSessionTimeout=40000
     autopurge.snapRetainCount=5
     autopurge.purgeInterval=1
-    4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro,hash,topc
     standaloneEnabled=false
     reconfigEnabled=true
     quorumListenOnAllIPs=true
     zabra.emptyNeedsAllVoters=true
     zabra.healthPort=8080
-    zabra.logLevel=info
     quorum.auth.enableSasl=true
     quorum.auth.learnerRequireSasl=true
     quorum.auth.serverRequireSasl=true
-  checksum: "7c3f58f5525dc1676ff3a78bf266f7ab8e74137887cd3174f7afbbf162c69653"
+  checksum: "232703a2bd2b99088c2fa3f6127d9bc3f6fb0ad67e2a621b09b5dfa6c4376058"
   members: "3"
   replicas: "3"
   fixed: "ordinals.start=0,persistence.enabled=true,persistence.layout=zabra,containerPorts.client=2181,containerPorts.follower=2888,containerPorts.election=3888,persistence.existingClaim=,persistence.dataLogDir.existingClaim="
@@ -195,9 +196,9 @@ metadata:
     zabra/access: 6bde4ebe/1
     zabra/chart: zookeeper
     zabra/layout: zabra
-    zabra/pod-checksum: 5ccf357700aae16bea701780568f94f24a1c4a76afa94ee836431a1871610e5f
+    zabra/pod-checksum: 770eef22386bfc2360d15eb53bec475db6f3e7482f26fa2a61308055b978632f
     zabra/replicas: "3"
-    zabra/values: 7e2c10bb/1
+    zabra/values: 4b0a2758/1
 spec:
   serviceName: my-zookeeper-headless
   replicas: 3
@@ -220,7 +221,7 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: zookeeper
       annotations:
-        checksum/configuration: "7c3f58f5525dc1676ff3a78bf266f7ab8e74137887cd3174f7afbbf162c69653"
+        checksum/configuration: "232703a2bd2b99088c2fa3f6127d9bc3f6fb0ad67e2a621b09b5dfa6c4376058"
         checksum/logins: "091b95087394ed612e09f23b2a475d3ab06016e3dc78236af314d3dda9e20145"
     spec:
       serviceAccountName: "my-zookeeper"
@@ -285,7 +286,7 @@ spec:
         - name: ZABRA_FIRST_ORDINAL
           value: "0"
         - name: ZABRA_REVISION_CONFIG
-          value: ZGF0YURpcj0vdmFyL2xpYi96b29rZWVwZXIvZGF0YQpkYXRhTG9nRGlyPS92YXIvbGliL3pvb2tlZXBlci9sb2cKdGlja1RpbWU9MjAwMAppbml0TGltaXQ9MTAKc3luY0xpbWl0PTUKbWF4Q2xpZW50Q254bnM9NjAKbWluU2Vzc2lvblRpbWVvdXQ9NDAwMAptYXhTZXNzaW9uVGltZW91dD00MDAwMAphdXRvcHVyZ2Uuc25hcFJldGFpbkNvdW50PTUKYXV0b3B1cmdlLnB1cmdlSW50ZXJ2YWw9MQo0bHcuY29tbWFuZHMud2hpdGVsaXN0PXJ1b2ssc3J2cixzdGF0LG1udHIsY29uZixpc3JvLGhhc2gsdG9wYwpzdGFuZGFsb25lRW5hYmxlZD1mYWxzZQpyZWNvbmZpZ0VuYWJsZWQ9dHJ1ZQpxdW9ydW1MaXN0ZW5PbkFsbElQcz10cnVlCnphYnJhLmVtcHR5TmVlZHNBbGxWb3RlcnM9dHJ1ZQp6YWJyYS5oZWFsdGhQb3J0PTgwODAKemFicmEubG9nTGV2ZWw9aW5mbwpxdW9ydW0uYXV0aC5lbmFibGVTYXNsPXRydWUKcXVvcnVtLmF1dGgubGVhcm5lclJlcXVpcmVTYXNsPXRydWUKcXVvcnVtLmF1dGguc2VydmVyUmVxdWlyZVNhc2w9dHJ1ZQ==
+          value: ZGF0YURpcj0vdmFyL2xpYi96b29rZWVwZXIvZGF0YQpkYXRhTG9nRGlyPS92YXIvbGliL3pvb2tlZXBlci9sb2cKdGlja1RpbWU9MjAwMAppbml0TGltaXQ9MTAKc3luY0xpbWl0PTUKbWluU2Vzc2lvblRpbWVvdXQ9NDAwMAptYXhTZXNzaW9uVGltZW91dD00MDAwMAphdXRvcHVyZ2Uuc25hcFJldGFpbkNvdW50PTUKYXV0b3B1cmdlLnB1cmdlSW50ZXJ2YWw9MQpzdGFuZGFsb25lRW5hYmxlZD1mYWxzZQpyZWNvbmZpZ0VuYWJsZWQ9dHJ1ZQpxdW9ydW1MaXN0ZW5PbkFsbElQcz10cnVlCnphYnJhLmVtcHR5TmVlZHNBbGxWb3RlcnM9dHJ1ZQp6YWJyYS5oZWFsdGhQb3J0PTgwODAKcXVvcnVtLmF1dGguZW5hYmxlU2FzbD10cnVlCnF1b3J1bS5hdXRoLmxlYXJuZXJSZXF1aXJlU2FzbD10cnVlCnF1b3J1bS5hdXRoLnNlcnZlclJlcXVpcmVTYXNsPXRydWU=
         - name: ZK_CLI_COMPAT
           value: ""
         - name: ZOO_ENABLE_QUORUM_AUTH

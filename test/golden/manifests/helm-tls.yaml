@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources 437f080368ce2240
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources ec403cc405620944
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -89,24 +89,25 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: zookeeper
 data:
+  live.cfg: |
+    maxClientCnxns=60
+    4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro,hash,topc
+    zabra.logLevel=info
   zoo.cfg: |
     dataDir=/var/lib/zookeeper/data
     dataLogDir=/var/lib/zookeeper/log
     tickTime=2000
     initLimit=10
     syncLimit=5
-    maxClientCnxns=60
     minSessionTimeout=4000
     maxSessionTimeout=40000
     autopurge.snapRetainCount=5
     autopurge.purgeInterval=1
-    4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro,hash,topc
     standaloneEnabled=false
     reconfigEnabled=true
     quorumListenOnAllIPs=true
     zabra.emptyNeedsAllVoters=true
     zabra.healthPort=8080
-    zabra.logLevel=info
     quorum.auth.enableSasl=true
     quorum.auth.learnerRequireSasl=true
     quorum.auth.serverRequireSasl=true
@@ -126,7 +127,7 @@ data:
     ssl.quorum.trustStore.type=PEM
     ssl.quorum.hostnameVerification=true
     ssl.quorum.clientHostnameVerification=false
-  checksum: "585369da26c4dd3b591566b5bd344a6ac06e164b71c5c5cc0ff78ba60129365e"
+  checksum: "2d95f314047db6f29cef97dd8051b22caeb94281ce5fbe969ddc26dd95657b65"
   members: "3"
   replicas: "3"
   fixed: "ordinals.start=0,persistence.enabled=true,persistence.layout=zabra,containerPorts.client=2181,containerPorts.follower=2888,containerPorts.election=3888,persistence.existingClaim=,persistence.dataLogDir.existingClaim="
@@ -211,9 +212,9 @@ metadata:
     zabra/access: 841dd78a/1
     zabra/chart: zookeeper
     zabra/layout: zabra
-    zabra/pod-checksum: 422c2c4eea09838071170058fe64e79e1435462407fbb93a71262c6311ec8aa5
+    zabra/pod-checksum: 08916fce69fed320cf2326869c96d12545b93b4059fea68f76093043f7208be4
     zabra/replicas: "3"
-    zabra/values: f3c3e984/1
+    zabra/values: f92b7921/1
 spec:
   serviceName: my-zookeeper-headless
   replicas: 3
@@ -236,7 +237,7 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: zookeeper
       annotations:
-        checksum/configuration: "585369da26c4dd3b591566b5bd344a6ac06e164b71c5c5cc0ff78ba60129365e"
+        checksum/configuration: "2d95f314047db6f29cef97dd8051b22caeb94281ce5fbe969ddc26dd95657b65"
         checksum/logins: "091b95087394ed612e09f23b2a475d3ab06016e3dc78236af314d3dda9e20145"
     spec:
       serviceAccountName: "my-zookeeper"
@@ -304,7 +305,7 @@ spec:
         - name: ZABRA_FIRST_ORDINAL
           value: "0"
         - name: ZABRA_REVISION_CONFIG
-          value: ZGF0YURpcj0vdmFyL2xpYi96b29rZWVwZXIvZGF0YQpkYXRhTG9nRGlyPS92YXIvbGliL3pvb2tlZXBlci9sb2cKdGlja1RpbWU9MjAwMAppbml0TGltaXQ9MTAKc3luY0xpbWl0PTUKbWF4Q2xpZW50Q254bnM9NjAKbWluU2Vzc2lvblRpbWVvdXQ9NDAwMAptYXhTZXNzaW9uVGltZW91dD00MDAwMAphdXRvcHVyZ2Uuc25hcFJldGFpbkNvdW50PTUKYXV0b3B1cmdlLnB1cmdlSW50ZXJ2YWw9MQo0bHcuY29tbWFuZHMud2hpdGVsaXN0PXJ1b2ssc3J2cixzdGF0LG1udHIsY29uZixpc3JvLGhhc2gsdG9wYwpzdGFuZGFsb25lRW5hYmxlZD1mYWxzZQpyZWNvbmZpZ0VuYWJsZWQ9dHJ1ZQpxdW9ydW1MaXN0ZW5PbkFsbElQcz10cnVlCnphYnJhLmVtcHR5TmVlZHNBbGxWb3RlcnM9dHJ1ZQp6YWJyYS5oZWFsdGhQb3J0PTgwODAKemFicmEubG9nTGV2ZWw9aW5mbwpxdW9ydW0uYXV0aC5lbmFibGVTYXNsPXRydWUKcXVvcnVtLmF1dGgubGVhcm5lclJlcXVpcmVTYXNsPXRydWUKcXVvcnVtLmF1dGguc2VydmVyUmVxdWlyZVNhc2w9dHJ1ZQpzZWN1cmVDbGllbnRQb3J0PTIyODEKY2xpZW50LmNlcnRSZWxvYWQ9dHJ1ZQpzc2wua2V5U3RvcmUubG9jYXRpb249L2V0Yy96b29rZWVwZXIvdGxzL3Rscy1jb21iaW5lZC5wZW0Kc3NsLmtleVN0b3JlLnR5cGU9UEVNCnNzbC50cnVzdFN0b3JlLmxvY2F0aW9uPS9ldGMvem9va2VlcGVyL3Rscy9jYS5jcnQKc3NsLnRydXN0U3RvcmUudHlwZT1QRU0Kc3NsLmNsaWVudEhvc3RuYW1lVmVyaWZpY2F0aW9uPWZhbHNlCnNzbC5jbGllbnRBdXRoPW5lZWQKc3NsUXVvcnVtPXRydWUKc3NsUXVvcnVtUmVsb2FkQ2VydEZpbGVzPXRydWUKc3NsLnF1b3J1bS5rZXlTdG9yZS5sb2NhdGlvbj0vZXRjL3pvb2tlZXBlci90bHMvdGxzLWNvbWJpbmVkLnBlbQpzc2wucXVvcnVtLmtleVN0b3JlLnR5cGU9UEVNCnNzbC5xdW9ydW0udHJ1c3RTdG9yZS5sb2NhdGlvbj0vZXRjL3pvb2tlZXBlci90bHMvY2EuY3J0CnNzbC5xdW9ydW0udHJ1c3RTdG9yZS50eXBlPVBFTQpzc2wucXVvcnVtLmhvc3RuYW1lVmVyaWZpY2F0aW9uPXRydWUKc3NsLnF1b3J1bS5jbGllbnRIb3N0bmFtZVZlcmlmaWNhdGlvbj1mYWxzZQ==
+          value: ZGF0YURpcj0vdmFyL2xpYi96b29rZWVwZXIvZGF0YQpkYXRhTG9nRGlyPS92YXIvbGliL3pvb2tlZXBlci9sb2cKdGlja1RpbWU9MjAwMAppbml0TGltaXQ9MTAKc3luY0xpbWl0PTUKbWluU2Vzc2lvblRpbWVvdXQ9NDAwMAptYXhTZXNzaW9uVGltZW91dD00MDAwMAphdXRvcHVyZ2Uuc25hcFJldGFpbkNvdW50PTUKYXV0b3B1cmdlLnB1cmdlSW50ZXJ2YWw9MQpzdGFuZGFsb25lRW5hYmxlZD1mYWxzZQpyZWNvbmZpZ0VuYWJsZWQ9dHJ1ZQpxdW9ydW1MaXN0ZW5PbkFsbElQcz10cnVlCnphYnJhLmVtcHR5TmVlZHNBbGxWb3RlcnM9dHJ1ZQp6YWJyYS5oZWFsdGhQb3J0PTgwODAKcXVvcnVtLmF1dGguZW5hYmxlU2FzbD10cnVlCnF1b3J1bS5hdXRoLmxlYXJuZXJSZXF1aXJlU2FzbD10cnVlCnF1b3J1bS5hdXRoLnNlcnZlclJlcXVpcmVTYXNsPXRydWUKc2VjdXJlQ2xpZW50UG9ydD0yMjgxCmNsaWVudC5jZXJ0UmVsb2FkPXRydWUKc3NsLmtleVN0b3JlLmxvY2F0aW9uPS9ldGMvem9va2VlcGVyL3Rscy90bHMtY29tYmluZWQucGVtCnNzbC5rZXlTdG9yZS50eXBlPVBFTQpzc2wudHJ1c3RTdG9yZS5sb2NhdGlvbj0vZXRjL3pvb2tlZXBlci90bHMvY2EuY3J0CnNzbC50cnVzdFN0b3JlLnR5cGU9UEVNCnNzbC5jbGllbnRIb3N0bmFtZVZlcmlmaWNhdGlvbj1mYWxzZQpzc2wuY2xpZW50QXV0aD1uZWVkCnNzbFF1b3J1bT10cnVlCnNzbFF1b3J1bVJlbG9hZENlcnRGaWxlcz10cnVlCnNzbC5xdW9ydW0ua2V5U3RvcmUubG9jYXRpb249L2V0Yy96b29rZWVwZXIvdGxzL3Rscy1jb21iaW5lZC5wZW0Kc3NsLnF1b3J1bS5rZXlTdG9yZS50eXBlPVBFTQpzc2wucXVvcnVtLnRydXN0U3RvcmUubG9jYXRpb249L2V0Yy96b29rZWVwZXIvdGxzL2NhLmNydApzc2wucXVvcnVtLnRydXN0U3RvcmUudHlwZT1QRU0Kc3NsLnF1b3J1bS5ob3N0bmFtZVZlcmlmaWNhdGlvbj10cnVlCnNzbC5xdW9ydW0uY2xpZW50SG9zdG5hbWVWZXJpZmljYXRpb249ZmFsc2U=
         - name: ZK_CLI_COMPAT
           value: ""
         - name: ZOO_ENABLE_QUORUM_AUTH

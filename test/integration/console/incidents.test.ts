@@ -47,7 +47,7 @@ async function signIn(page: Page, user: string, password: string): Promise<void>
   await page.getByText(`digest:${user}`).first().waitFor();
 }
 
-it('gives a row to each of several quick failovers, and to the loss of the quorum', async (test) => {
+it('gives a row to each quick failover, and to the loss of the quorum', async (test) => {
   const { ensemble, page } = await start(test, THREE, '/ensemble');
   const rows = page.getByRole('region', { name: 'Timeline' }).locator('.timeline > li summary');
   const changes: string[] = [];
@@ -55,7 +55,8 @@ it('gives a row to each of several quick failovers, and to the loss of the quoru
     await page.getByText('3 of 3 serving').waitFor();
     const lost = await ensemble.leader();
     await lost.end('SIGKILL');
-    const change = `${addressOf(await ensemble.leader())}Became the leader after ${addressOf(lost)}`;
+    const elected = await ensemble.leader();
+    const change = `${addressOf(elected)}Became the leader after ${addressOf(lost)}`;
     await rows.filter({ hasText: change }).first().waitFor();
     changes.unshift(change);
     await page.getByText('2 of 3 serving').waitFor();
@@ -94,7 +95,7 @@ it("names a follower's full disk", async (test) => {
   await page.getByText('3 of 3 serving').waitFor();
 });
 
-it('brings back all of a slow deletion, or says what is missing and how to get it', async (test) => {
+it('brings back all of a slow deletion, or says how to get what is missing', async (test) => {
   const environment = {
     NODE_OPTIONS: `--import=${import.meta.resolve('../process/clock-faults.js')}`,
   };

@@ -118,7 +118,9 @@ describe('manifests and chart', () => {
     const zooCfg = (set: string) => {
       const text = template(`tls.client.enabled=true,tls.quorum.enabled=true,${set}`);
       const objects = parseAllDocuments(text).map((document) => document.toJS());
-      const found = objects.flatMap((object) => object?.data?.['zoo.cfg'] ?? []);
+      const found = ['live.cfg', 'zoo.cfg'].flatMap((name) => {
+        return objects.flatMap((object) => object?.data?.[name] ?? []);
+      });
       return [...parseProperties(found.join('\n')).keys()];
     };
     const secret = 'tls.existingSecret=mine';

@@ -8,6 +8,7 @@ import { it, type TestContext } from 'node:test';
 import { type ConnectOptions, connect, type ZooKeeperClient } from '@zabra/client';
 import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { makeDirectory, runZabra } from '#server/host/program.test-kit.js';
+import { Authority, CN, writePem } from '#server/io/tls/certificates.test-kit.js';
 import { PATIENT, SUPER_USER, TestEnsemble } from './ensemble.ts';
 import { askWord } from './four-letter-word.ts';
 import { ProxyProcess } from './proxy-process.ts';
@@ -71,6 +72,8 @@ it('changes users, the log level and the whitelist under load', async (test) => 
     SASL,
     SUPER_USER,
     'zabra.logLevel=warn',
+    // The servers then rewrite their own files, which is no change of a setting.
+    'reconfigEnabled=true',
     '4lw.commands.whitelist=mntr',
   ];
   await TestEnsemble.run({ kinds: THREE, extra }, async (ensemble) => {
@@ -189,6 +192,44 @@ it('replaces the super user, starts the audit log, and lowers a limit', async (t
   });
 });
 
+it('moves the privilege from one certificate to another', async (test) => {
+  const [port = 0] = await freePorts(1);
+  await TestEnsemble.run({ kinds: ['zabra'] }, async (ensemble) => {
+    const server = ensemble.servers[0] as ServerProcess;
+    const authority = new Authority();
+    const pemOf = (name: string) => authority.issue({ subject: [[CN, name]], ips: ['127.0.0.1'] });
+    add(
+      server,
+      `secureClientPort=${port}`,
+      'secureClientPortAddress=127.0.0.1',
+      `ssl.keyStore.location=${writePem(ensemble.directory, 'key.pem', pemOf('server'))}`,
+      `ssl.trustStore.location=${writePem(ensemble.directory, 'ca.pem', authority.pem)}`,
+      'zabra.ioThreads=1',
+      'X509AuthenticationProvider.superUser=CN=old',
+    );
+    await ensemble.start();
+    const openAs = (name: string) => {
+      const pem = pemOf(name);
+      return open(test, `127.0.0.1:${port}`, { tls: { ca: authority.pem, cert: pem, key: pem } });
+    };
+    const [former, next] = [await openAs('old'), await openAs('new')];
+    const stop = loadOn(await openAs('other'), '/load');
+    await former.create('/closed', '', { acl: [{ scheme: 'x509', id: 'CN=nobody', perms: 31 }] });
+    const outcomeOf = (client: ZooKeeperClient) =>
+      client.getData('/closed').then(
+        () => 'OK',
+        ({ code }) => code,
+      );
+    assert.deepEqual([await outcomeOf(former), await outcomeOf(next)], ['OK', 'NOAUTH']);
+    add(server, 'X509AuthenticationProvider.superUser=CN=new');
+    assert.match(await succeed('reload', server.configFile), /Closed 2 connections/);
+    await waitFor('the new privileges', WAIT_MS, async () => {
+      return (await outcomeOf(former)) === 'NOAUTH' && (await outcomeOf(next)) === 'OK';
+    });
+    await stop();
+  });
+});
+
 it('applies the levels of a logging configuration, and defers a new log file', async () => {
   await TestEnsemble.run({ kinds: ['zabra'] }, async (ensemble) => {
     const server = ensemble.servers[0] as ServerProcess;
@@ -230,9 +271,17 @@ it('a pod applies its changed ConfigMap and Secret by itself', async (test) => {
   mount('live.cfg', '4lw.commands.whitelist=mntr\n');
   mount('password', 'first');
   const pod = runZabra(
-    ...['k8s', 'start', `--config=${config}`, `--home=${home}`, '--host=zk-0', '--members=1'],
-    ...['--domain=localhost', `--client-port=${client}`, `--quorum-port=${quorum}`],
-    ...[`--election-port=${election}`, `--admin-password-file=${config}/password`],
+    'k8s',
+    'start',
+    `--config=${config}`,
+    `--home=${home}`,
+    '--host=zk-0',
+    '--members=1',
+    '--domain=localhost',
+    `--client-port=${client}`,
+    `--quorum-port=${quorum}`,
+    `--election-port=${election}`,
+    `--admin-password-file=${config}/password`,
   );
   test.after(async () => {
     pod.process.kill('SIGKILL');

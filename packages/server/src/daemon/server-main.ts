@@ -27,7 +27,6 @@ import { versionText } from '../host/version.ts';
 import { isAskingKdc } from '../io/kerberos/kerberos-tickets.ts';
 import { logConsole, SIGNAL_EXIT_BASE } from '../io/logging/log-console.ts';
 import { framesOf, type LogSink, safeMessage, type TracedEvent } from '../io/logging/log-lines.ts';
-import { SuperCommand } from '../peer/api/commands.ts';
 import type { LogLevel } from '../peer/api/ready.ts';
 import { openData } from './open-data.ts';
 import type { SettingsSource } from './reloader.ts';
@@ -91,7 +90,7 @@ export async function runServer(
     purgeIfLow(settings, (message) => print(log, 'warn', message, 'Purge'));
     const onLost = (reason: string) => fail(log, EXIT_DATA_DIRECTORY, reason);
     let server: ServerProcess | null = null;
-    const answer = (command: string): string => answerLocally(server, command);
+    const answer = (command: string): string => server?.answerLocally(command) ?? '';
     // Held until the process exits, or until another process takes over the directories.
     const lock = await withSpace(settings, warn, () =>
       lockData(settings.edge.directories, { log: warn, onLost, answer }),
@@ -112,13 +111,6 @@ export async function runServer(
 function filesOf(args: readonly string[]): SettingsSource {
   const read = () => loadSettings(args, process.env, versionText());
   return { read, files: [], isAutomatic: () => false };
-}
-
-/** Answers `zabra reload zoo.cfg`. `server` is null until it has started. */
-function answerLocally(server: ServerProcess | null, command: string): string {
-  const isPreview = command === SuperCommand.PREVIEW_RELOAD;
-  if (server === null || (!isPreview && command !== SuperCommand.RELOAD)) return '';
-  return JSON.stringify(server.reload(isPreview));
 }
 
 async function serve(

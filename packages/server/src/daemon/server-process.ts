@@ -45,7 +45,7 @@ import { openFileMax, watchOpenFiles } from '../io/open-files.ts';
 import { PageReserve } from '../io/page-reserve.ts';
 import { IoThreads } from '../io/threads/io-threads.ts';
 import { serverPrefaces } from '../io/tls/quorum-tls.ts';
-import type { ReloadReport } from '../peer/api/commands.ts';
+import { type ReloadReport, SuperCommand } from '../peer/api/commands.ts';
 import type { PeerStatus } from '../peer/api/peer-status.ts';
 import { type LogLevel, TURN_INTERVAL_MS } from '../peer/api/ready.ts';
 import { AUDIT_SOURCE, auditServer } from '../peer/clients/audit-log.ts';
@@ -200,15 +200,22 @@ export class ServerProcess {
         return this.#peer.reload(settings.peer);
       },
       onState: (state) => this.#peer.onSettingsState(state),
-      onUnasked: () => this.reload(false),
+      onUnasked: () => this.#reload(false),
       log: (level, message) => this.#logLine(level, 'QuorumPeerConfig', message),
     });
     this.#peer.ready.reload = (isPreview) => reloader.reload(isPreview);
     reloader.start();
   }
 
+  /** Answers `zabra reload zoo.cfg`; an unknown command gets an empty answer. */
+  answerLocally(command: string): string {
+    const isPreview = command === SuperCommand.PREVIEW_RELOAD;
+    const isKnown = isPreview || command === SuperCommand.RELOAD;
+    return isKnown ? JSON.stringify(this.#reload(isPreview)) : '';
+  }
+
   /** Reloads on behalf of the user that owns the process. */
-  reload(isPreview: boolean): ReloadReport {
+  #reload(isPreview: boolean): ReloadReport {
     const wasAudited = this.#settings.peer.auditEnabled;
     const report = this.#peer.ready.reload(isPreview);
     const { auditEnabled, userName } = this.#settings.peer;

@@ -9,6 +9,10 @@ const END_MS_MAX = 30_000;
 /** The request to end a session is lost if the leader changes, so it is repeated. */
 const END_AGAIN_MS = 5000;
 const POLL_MS = 50;
+const REFUSALS: Readonly<Record<string, string>> = {
+  NOAUTH: 'only a super user may do this. Log in as one, for example with --auth',
+  UNIMPLEMENTED: 'the server lacks this command: it is Apache ZooKeeper, or an older Zabra',
+};
 
 export async function reloadBy(client: ZooKeeperClient, isPreview: boolean): Promise<ReloadReport> {
   const name = isPreview ? SuperCommand.PREVIEW_RELOAD : SuperCommand.RELOAD;
@@ -30,7 +34,7 @@ export async function endSession(client: ZooKeeperClient, id: string): Promise<b
     const isDue = performance.now() - askedMs >= END_AGAIN_MS;
     if (isDue) askedMs = performance.now();
     const isOpen = await ask(isDue ? SuperCommand.END_SESSION : SuperCommand.FIND_SESSION).catch(
-      (error) => (hasCode(error, 'CONNECTIONLOSS') ? true : Promise.reject(error)),
+      (error) => (codeOf(error) === 'CONNECTIONLOSS' ? true : Promise.reject(error)),
     );
     if (!isOpen) return true;
     await pause(POLL_MS);
@@ -43,16 +47,11 @@ async function send(client: ZooKeeperClient, command: string): Promise<unknown> 
     const signal = AbortSignal.timeout(ANSWER_MS_MAX);
     return JSON.parse(await client.sendCommand(command, { signal }));
   } catch (error) {
-    if (hasCode(error, 'NOAUTH')) {
-      throw new Error('only a super user may do this. Log in as one, for example with --auth');
-    }
-    if (hasCode(error, 'UNIMPLEMENTED')) {
-      throw new Error('the server lacks this command: it is Apache ZooKeeper, or an older Zabra');
-    }
-    throw error;
+    const why = REFUSALS[codeOf(error)];
+    throw why === undefined ? error : new Error(why, { cause: error });
   }
 }
 
-function hasCode(error: unknown, code: string): boolean {
-  return isZooKeeperError(error) && error.code === code;
+function codeOf(error: unknown): string {
+  return isZooKeeperError(error) ? error.code : '';
 }

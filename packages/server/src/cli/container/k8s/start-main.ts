@@ -1,11 +1,8 @@
 /** `zabra k8s start`: writes the files that the server in a pod needs, and then runs the server. */
 
-import fs from 'node:fs';
 import os from 'node:os';
-import path from 'node:path';
 import process from 'node:process';
 import { ConfigError } from '../../../config/config-error.ts';
-import { loadSettings } from '../../../config/zoo-cfg.ts';
 import { type Companion, runServer } from '../../../daemon/server-main.ts';
 import { memoryLimitBytes } from '../../../host/memory-limit.ts';
 import { SIGNAL_EXIT_BASE } from '../../../io/logging/log-console.ts';
@@ -13,10 +10,9 @@ import { readMemberCount } from './member-count.ts';
 import type { OpenMemberFlags } from './open-members.ts';
 import { type PodFlags, type PodPlan, planOf } from './pod-config.ts';
 import { useLogins } from './pod-logins.ts';
-import { podSource } from './pod-reload.ts';
+import { podSource, prepareOwnRevision } from './pod-source.ts';
 import { type PodStart, preparePod } from './pod-start.ts';
 import { ignoredVariables } from './pod-variables.ts';
-import { revisionConfig } from './revision-config.ts';
 
 export interface StartFlags
   extends PodFlags,
@@ -67,24 +63,4 @@ async function askRunningPods(start: PodStart): Promise<void> {
   const { checkRunningPods } = await import('./running-protections.ts');
   await checkRunningPods(start, (message) => process.stderr.write(`${message}\n`));
   process.off('SIGTERM', exit);
-}
-
-/** Returns null to use the ConfigMap: it matches this revision, or the pod's copy is invalid. */
-function prepareOwnRevision(start: PodStart): string[] | null {
-  const text = revisionConfig(start.config, process.env['ZABRA_REVISION_CONFIG']);
-  if (text === null) return null;
-  const config = path.join(os.tmpdir(), 'zabra-revision.cfg');
-  fs.writeFileSync(config, text);
-  try {
-    const args = preparePod({ ...start, config });
-    loadSettings(args, process.env, '');
-    process.stderr.write("Using the zoo.cfg of this pod's revision until the pod is updated\n");
-    return args;
-  } catch (error) {
-    if (!(error instanceof ConfigError)) throw error;
-    process.stderr.write(
-      `Cannot use this pod's pre-upgrade zoo.cfg; using the new one instead: ${error.message}\n`,
-    );
-    return null;
-  }
 }
