@@ -7,6 +7,7 @@ import { after, before, it, type TestContext } from 'node:test';
 import { CREATOR_ALL_ACL, connect } from '@zabra/client';
 import type { Browser, Page } from 'playwright-core';
 import { type EnsembleOptions, PATIENT, SUPER_USER, TestEnsemble } from '../process/ensemble.ts';
+import { askSrvr } from '../process/four-letter-word.ts';
 import { dataOf, zabra } from '../process/recover-command.ts';
 import type { ServerProcess } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
@@ -81,17 +82,19 @@ it("names a follower's full disk", async (test) => {
   await full.end('SIGKILL');
   full.start();
   await full.waitUntilServing();
+  const zxid = Number(await askSrvr(leader.clientPort, 'Zxid'));
   const links = Array.from({ length: 200 }, (_, n) => {
-    return join(dataOf(full), `creating.log.${(2 ** 32 + n).toString(16)}`);
+    return join(dataOf(full), `creating.log.${(zxid + n).toString(16)}`);
   });
   for (const link of links) symlinkSync('/dev/full', link);
   await using zk = await connect(addressOf(leader));
   await zk.create('/written');
   const cause = new RegExp(`${addressOf(full)}.*(?:disk is full|cannot write).*ENOSPC`);
-  await page.getByText(cause).first().waitFor();
+  const alert = page.getByRole('alert').filter({ hasText: cause }).first();
+  await alert.waitFor();
   assert.match((await zabra('status', addressOf(leader))).text, cause);
   for (const link of links) rmSync(link, { force: true });
-  await page.getByText(cause).first().waitFor({ state: 'detached' });
+  await alert.waitFor({ state: 'detached' });
   await page.getByText('3 of 3 serving').waitFor();
 });
 

@@ -157,6 +157,7 @@ export const OPTION_RULES = {
   sync: SIGNAL_ONLY,
   addAuth: SIGNAL_ONLY,
   whoAmI: SIGNAL_ONLY,
+  sendCommand: SIGNAL_ONLY,
   getEphemerals: SIGNAL_ONLY,
   getAllChildrenNumber: SIGNAL_ONLY,
   getConfig: forRead(READ),

@@ -339,7 +339,9 @@ export class ZooKeeperClient implements Returnable {
 
   /** Internal. Sends a command of `zabra reload` or `zabra end-session`, and returns the reply. */
   async sendCommand(command: string, callOptions: options.CallOptions = {}): Promise<string> {
-    return await this.#session.run(new requests.CommandRequest(command), callOptions.signal);
+    args.check('sendCommand', null, TEXT(command, 'command'));
+    const { signal } = args.checkOptions('sendCommand', null, callOptions);
+    return await this.#session.run(new requests.CommandRequest(command), signal);
   }
 
   /** Lists this session's ephemerals whose paths start with `prefix`. Ignores the chroot. */
