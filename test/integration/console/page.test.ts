@@ -285,9 +285,14 @@ it('finds who holds a Curator lock or semaphore, and who waits', async (test) =>
     .first()
     .waitFor();
   await rows.filter({ hasText: 'waits' }).getByText('the waiter').waitFor();
-  for (const text of [/^holds.*first lease/, /^holds.*second lease/, /^waits.*third lease/]) {
-    await rows.filter({ hasText: text }).waitFor();
-  }
+  // Curator's waiter has created a lease too, but that is not valid yet.
+  const pool = page.getByLabel('Contenders for /pool').getByRole('row');
+  await waitFor('the semaphore', 60_000, async () => {
+    const texts = (await pool.allTextContents()).slice(1).join('\n');
+    const { children } = await zk.getChildren('/pool/leases');
+    const isShown = /^holds.*first lease.*\nholds.*second lease.*\nwaits.*$/.test(texts);
+    return (children.length === 3 && isShown) || assert.fail(texts);
+  });
   await assertAccessible(page);
   await card(page, 'Sessions')
     .getByRole('row')
