@@ -57,6 +57,10 @@ it('the metrics page lists exactly the zabra_ metrics of running processes', asy
     await backup.until(/Serving \/metrics/, DEADLINE_MS);
     await using proxy = await ProxyProcess.start(connectString);
     await using client = await connect(proxy.connectString, SESSION);
+    // Only a quota that is almost used has a metric with its path.
+    for (const path of ['/team', '/zookeeper/quota/team']) await client.create(path);
+    await client.create('/zookeeper/quota/team/zookeeper_limits', 'count=1,bytes=-1');
+    await client.create('/zookeeper/quota/team/zookeeper_stats', 'count=0,bytes=0');
 
     const exported = new Set<string>();
     const unseen = () => [...DOCUMENTED].filter((name) => !exported.has(name));
