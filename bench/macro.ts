@@ -204,10 +204,10 @@ const HEADS = [
   'disk MB/s',
 ];
 
-/** With enough cores, Zabra's main thread and Apache's busiest thread limit the rates. */
-function ceilingOf(mainUs: number, { slices }: Comparison): string {
+/** With enough cores, each system's busiest thread limits its rate. */
+function ceilingOf(ownUs: number, { slices }: Comparison): string {
   const times = slices.get('apache')?.map(({ busiestUs }) => busiestUs);
-  return times === undefined ? '' : (median(times) / mainUs).toFixed(2);
+  return times === undefined ? '' : (median(times) / ownUs).toFixed(2);
 }
 
 function tableOf(comparisons: readonly Comparison[]): string {
@@ -231,7 +231,7 @@ function tableOf(comparisons: readonly Comparison[]): string {
         middle('processorUs').toFixed(1),
         name === 'etcd' ? '' : middle('busiestUs').toFixed(1),
         name === 'apache' || name === 'etcd' ? '' : middle('mainUs').toFixed(1),
-        isOurs || threadCounts.has(name) ? ceilingOf(middle('mainUs'), comparison) : '',
+        isOurs || threadCounts.has(name) ? ceilingOf(middle('busiestUs'), comparison) : '',
         shape.payloadBytes > 0 ? middle('diskMbPerSecond').toFixed(1) : '',
       ]);
     }

@@ -11,7 +11,7 @@ export class Pipeline {
   readonly session: Session;
   readonly #socket: Socket;
   #missingCount = 0;
-  #isMulti = false;
+  #ops: readonly Op[] = [];
   #waiting = Promise.withResolvers<void>();
 
   private constructor(socket: Socket, session: Session) {
@@ -31,10 +31,9 @@ export class Pipeline {
   /** Returns a function that sends these requests, and resolves with their last reply. */
   prepare(ops: readonly Op[]): () => Promise<void> {
     const bytes = encode(ops);
-    const isMulti = ops.every(({ opcode }) => opcode === OpCode.multi);
     return () => {
       this.#missingCount = ops.length;
-      this.#isMulti = isMulti;
+      this.#ops = ops;
       this.#waiting = Promise.withResolvers();
       this.#socket.write(bytes);
       return this.#waiting.promise;
@@ -54,7 +53,9 @@ export class Pipeline {
   #onReply(view: DataView, at: number): void {
     if (view.getInt32(at) === Xid.NOTIFICATION) return;
     const code = view.getInt32(at + ERROR_AT);
-    if (code !== 0 || (this.#isMulti && isFailedMulti(view, at))) {
+    const opcode = this.#ops.at(-this.#missingCount)?.opcode;
+    const isMulti = opcode === OpCode.multi || opcode === OpCode.multiRead;
+    if (code !== 0 || (isMulti && isFailedMulti(view, at))) {
       this.#waiting.reject(new Error(`A request failed with the code ${code}`));
     } else if (--this.#missingCount === 0) this.#waiting.resolve();
   }

@@ -56,12 +56,20 @@ export function threadUsageSince(
   });
 }
 
+/** What the processes have used since `before`, without the JVM's own threads. */
+export function workUsSince(
+  before: ReadonlyMap<string, ThreadUsage>,
+  pids: readonly number[],
+): number {
+  const threads = threadUsageSince(before, pids).filter(({ isJvmService }) => !isJvmService);
+  return threads.reduce((sum, one) => sum + one.processorUs, 0);
+}
+
 /** Waits, and returns the CPU time of these processes on average, in ms for each second. */
 export async function idleMsPerSecond(pids: readonly number[], ms: number): Promise<number> {
   const before = threadUsageOf(pids);
   await sleep(ms);
-  const us = threadUsageSince(before, pids).reduce((sum, one) => sum + one.processorUs, 0);
-  return us / ms / pids.length;
+  return workUsSince(before, pids) / ms / pids.length;
 }
 
 export function residentBytesOf(pid: number): number {

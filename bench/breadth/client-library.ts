@@ -8,10 +8,13 @@ const ROWS = [
   { name: 'client library: writes, N in flight', operation: 'set' },
 ] as const;
 
+/** Each round starts new programs, whose collectors must get their share of it. */
+const SECONDS_MIN = 2;
+
 export async function sweepClientLibrary(sweep: Sweep): Promise<void> {
   const rows = sweep.select(ROWS);
   if (rows.length === 0) return;
-  const seconds = sweep.options.roundMs / 1000;
+  const seconds = Math.max(sweep.options.roundMs / 1000, SECONDS_MIN);
   await withClients(async (run) => {
     for (const { name, operation } of rows) {
       const size = 50;

@@ -48,14 +48,6 @@ function report(name: string, batchOf: (ensemble: TestEnsemble) => Batch): Row {
 }
 
 const STANDALONE: readonly Row[] = [
-  {
-    name: 'start with N znodes',
-    unit: 'ms',
-    round: async (ensemble) => {
-      await firstOf(ensemble).end('SIGKILL');
-      return 1000 * (await secondsToStart(firstOf(ensemble)));
-    },
-  },
   ...['srvr', 'stat', 'mntr', 'cons', 'dump', 'dirs'].map((word) =>
     report(word, (ensemble) => () => askWord(firstOf(ensemble).clientPort, word).then(() => 1)),
   ),
@@ -70,6 +62,15 @@ const STANDALONE: readonly Row[] = [
   report('AdminServer snapshot', (ensemble) => {
     return () => get(commandUrl(ensemble, 'snapshot'), { Authorization: `digest ${LOGIN}` });
   }),
+  // This comes last, because it undoes the warm-up.
+  {
+    name: 'start with N znodes',
+    unit: 'ms',
+    round: async (ensemble) => {
+      await firstOf(ensemble).end('SIGKILL');
+      return 1000 * (await secondsToStart(firstOf(ensemble)));
+    },
+  },
 ];
 
 const pidsOf = ({ servers }: TestEnsemble): number[] => servers.map(({ pid }) => pid);
@@ -105,6 +106,11 @@ async function measure(sweep: Sweep, serverCount: number, rows: readonly Row[]):
       for (const ensemble of ensembles) {
         for (const server of ensemble.servers) writeSnapshot(server, size);
         await ensemble.start(START_MS);
+      }
+      const warming = rows.filter(({ warmsUp }) => warmsUp === true);
+      for (const row of warming) {
+        const ms = sweep.options.warmUpMs / warming.length;
+        for (const ensemble of ensembles) await row.round(ensemble, ms);
       }
       for (const row of rows) {
         await sweep.compare({ ...row, size }, ensembles, (one) => {

@@ -3,7 +3,7 @@
 import { type EnsembleOptions, TestEnsemble } from '../../test/integration/process/ensemble.ts';
 import type { ServerKind, ServerProcess } from '../../test/integration/process/server-process.ts';
 import { APACHE } from '../peer.ts';
-import { threadUsageOf, threadUsageSince } from '../process-usage.ts';
+import { threadUsageOf, workUsSince } from '../process-usage.ts';
 import type { Pair } from './sweep.ts';
 
 /** Runs some cycles, and resolves with their number. */
@@ -37,6 +37,5 @@ export async function cycleUs(pid: number, batches: readonly Batch[], ms: number
     } while (performance.now() < untilMs);
   };
   await Promise.all(batches.map(repeat));
-  const threads = threadUsageSince(before, [pid]).filter(({ isJvmService }) => !isJvmService);
-  return threads.reduce((sum, { processorUs }) => sum + processorUs, 0) / count;
+  return workUsSince(before, [pid]) / count;
 }

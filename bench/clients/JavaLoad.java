@@ -14,7 +14,7 @@ import org.apache.zookeeper.ZooKeeper;
  */
 public final class JavaLoad {
     private static final String PATH = "/bench";
-    private static final long WARM_UP_NS = 2_000_000_000L;
+    private static final long WARM_UP_NS = 6_000_000_000L;
 
     /** Of the thread that takes the replies, which is one. */
     private static double[] latencies = new double[1 << 20];

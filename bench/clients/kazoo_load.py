@@ -12,7 +12,7 @@ from kazoo.client import KazooClient
 HOSTS, OPERATION, OUTSTANDING, SECONDS = sys.argv[1:]
 PATH = "/bench"
 DATA = b"x" * 1024
-WARM_UP = 2.0
+WARM_UP = 6.0
 
 
 def main():

@@ -22,7 +22,7 @@ interface OtherClient {
 const [, , client = '', hosts = '', operation = '', outstanding = '', seconds = ''] = process.argv;
 const PATH = '/bench';
 const DATA = Buffer.alloc(1024, 'x');
-const WARM_UP_MS = 2000;
+const WARM_UP_MS = 6000;
 
 async function callOfZabra(): Promise<Call> {
   const zk = await connect(hosts);
