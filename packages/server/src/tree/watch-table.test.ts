@@ -316,3 +316,10 @@ test('a deep event hashes only ancestors that may have a recursive watch', (cont
   assert.deepEqual(told, [2]);
   assert.ok(find.mock.callCount() <= 5, `${find.mock.callCount()} lookups`);
 });
+
+test('room that was made for watches in vain is given back', () => {
+  const [table, control] = [new WatchTable(), new WatchTable()];
+  table.withRoomFor(1, 80_000, () => table.add('/a', 1, WatchMode.DATA));
+  control.add('/a', 1, WatchMode.DATA);
+  assert.equal(table.bytes, control.bytes);
+});

@@ -117,9 +117,12 @@ export class WatchTable {
     }
   }
 
-  /** Announces that the watcher is about to have this many watches. */
-  reserve(watcherId: number, count: number): void {
+  /** Runs `add`, after which the watcher has up to this many watches. */
+  withRoomFor<T>(watcherId: number, count: number, add: () => T): T {
     (this.#entries.get(watcherId) ?? this.#addEntry(watcherId)).edges.reserve(count);
+    const result = add();
+    this.#entries.get(watcherId)?.edges.trim();
+    return result;
   }
 
   /** Whether the watcher has a watch of this `WatcherType` on exactly this path. */

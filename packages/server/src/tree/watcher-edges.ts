@@ -85,6 +85,13 @@ export class WatcherEdges {
     if (slotCount > this.#slots.length) this.#resize(slotCount);
   }
 
+  /** Gives back what `reserve` took in vain. */
+  trim(): void {
+    if (this.#size * SHRINK_DIVISOR >= this.#slots.length) return;
+    const slotCount = Math.max(2 * this.#size, SLOTS_MIN);
+    if (slotCount < this.#slots.length) this.#resize(slotCount);
+  }
+
   /** The edge must be in the table, and its record must still be intact. */
   remove(edge: number): void {
     const path = this.#records.pathOf(edge);

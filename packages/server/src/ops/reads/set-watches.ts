@@ -48,8 +48,18 @@ function read(c: ReadContext, lists: readonly Restore[]): number {
   c.isOutOfMemory =
     count > 0 && !(hasBuffer && database.admitsWatches(watcher.watcherId, bytes, count));
   if (c.isOutOfMemory) return ErrorCode.OK;
-  database.watches.reserve(watcher.watcherId, count);
   r.reset(request.buffer, listsStart, request.end);
+  const restore = () => restoreAll(c, lists, watcher, relativeZxid);
+  return database.watches.withRoomFor(watcher.watcherId, count, restore);
+}
+
+function restoreAll(
+  c: ReadContext,
+  lists: readonly Restore[],
+  watcher: Watcher,
+  relativeZxid: number,
+): number {
+  const { reader: r, database, request } = c;
   for (const restore of lists) {
     let left = r.count(PATH_BYTES_MIN);
     // As in Apache, a null list is detected only when it is processed.
