@@ -55,7 +55,11 @@ export class Reports {
       forms.expectWord(word, Buffer.concat(chunks).toString());
     }
     for (const command of commands) {
-      const json = fixture.peer.admin.answer(command, new Map(), WORLD);
+      const json = fixture.peer.admin.answer(
+        command,
+        { parameters: new Map(), reader: 'privileged' },
+        WORLD,
+      );
       forms.expectJson(command, [...jsonText(json)].join(''));
     }
   }

@@ -10,6 +10,7 @@ import { type Id, javaHost } from '@zabra/protocol';
 import type { AdminSettings } from '../config/admin-settings.ts';
 import { X509_SCHEME } from '../ops/identity/x509-provider.ts';
 import type { AdminAdapter, Asker } from '../peer/admin-adapter.ts';
+import type { Reader } from '../peer/view/admin-commands.ts';
 import type { Json } from '../peer/view/json-text.ts';
 import { AdminIdentity } from './admin-identity.ts';
 
@@ -42,12 +43,13 @@ export class AdminAccess {
     return this.#refusal(command, await this.#askerOf(request));
   }
 
-  /** Null if the caller may read this report. */
-  async refuseReport(command: string, request: http.IncomingMessage): Promise<Refusal | null> {
+  async admitToReport(command: string, request: http.IncomingMessage): Promise<Refusal | Reader> {
     // `admin.needClientAuth` admits only certificates that the members trust.
-    if (request.socket instanceof TLSSocket && request.socket.authorized) return null;
+    if (request.socket instanceof TLSSocket && request.socket.authorized) return 'privileged';
     const asker = await this.#askerOf(request);
-    return this.#adapter.shows(command, asker) ? null : this.#refusal(command, asker);
+    const refusal = this.#refusal(command, asker);
+    if (refusal === null) return 'privileged';
+    return this.#adapter.shows(command, asker) ? 'public' : refusal;
   }
 
   #refusal(command: string, asker: Asker): Refusal | null {

@@ -119,9 +119,9 @@ export class AdminServer {
     } else if (request.method === 'POST') {
       await respond(response, 405, { command: name, error: 'This command requires GET' });
     } else {
-      const refusal = await this.#access.refuseReport(name, request);
-      if (refusal !== null) return await respond(response, refusal.status, refusal.json);
-      const answer = this.#adapter.answer(name, parameters, this.#world);
+      const reader = await this.#access.admitToReport(name, request);
+      if (typeof reader === 'object') return await respond(response, reader.status, reader.json);
+      const answer = this.#adapter.answer(name, { parameters, reader }, this.#world);
       await respond(response, 200, answer ?? { command: name, error: `Unknown command: ${name}` });
     }
   }

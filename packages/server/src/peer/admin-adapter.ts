@@ -15,12 +15,7 @@ import type { RestoreResult, RestoreUpload } from './api/restore.ts';
 import type { ServerContext } from './context/server-context.ts';
 import type { ServerStats } from './context/server-stats.ts';
 import type { SnapshotScheduler } from './snapshot-scheduler.ts';
-import {
-  type AdminWorld,
-  answerCommand,
-  contentOf,
-  type Parameters,
-} from './view/admin-commands.ts';
+import { type AdminWorld, answerCommand, contentOf, type Question } from './view/admin-commands.ts';
 import { type Json, Monitored } from './view/json-text.ts';
 import { showsAllPaths } from './view/name-privacy.ts';
 import type { PeerView } from './view/peer-view.ts';
@@ -67,9 +62,9 @@ export class AdminAdapter {
   }
 
   /** Returns null for an unknown command. Logs errors from running it or printing its result. */
-  answer(name: string, parameters: Parameters, world: AdminWorld): Json | null {
+  answer(name: string, question: Question, world: AdminWorld): Json | null {
     const { guard } = this.#view;
-    const json = guard.run(name, () => answerCommand(name, parameters, this.#view, world));
+    const json = guard.run(name, () => answerCommand(name, question, this.#view, world));
     return json === null ? null : new Monitored(json, (error) => guard.onFailure(name, error));
   }
 

@@ -12,6 +12,7 @@ import { AUDIT_SOURCE } from './clients/audit-log.ts';
 import type { FixtureClient } from './fixture-client.test-kit.ts';
 import { ServerFixture } from './server-fixture.test-kit.ts';
 import { SnapshotScheduler } from './snapshot-scheduler.ts';
+import type { Reader } from './view/admin-commands.ts';
 import { jsonText } from './view/json-text.ts';
 
 const WORLD = { properties: new Map(), configText: null, snapshotTime: () => 0 };
@@ -54,7 +55,11 @@ export class ReportFixture extends ServerFixture {
 
   /** The JSON of an AdminServer command. */
   command(name: string): string {
-    return [...jsonText(this.#quorumListener.answer(name, new Map(), WORLD))].join('');
+    return [...this.commandPieces(name, 'privileged')].join('');
+  }
+
+  commandPieces(name: string, reader: Reader): Generator<string> {
+    return jsonText(this.#quorumListener.answer(name, { parameters: new Map(), reader }, WORLD));
   }
 
   /** The audit lines since the last call. */

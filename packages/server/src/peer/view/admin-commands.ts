@@ -47,12 +47,18 @@ export interface AdminWorld {
   snapshotTime(zxid: number): number;
 }
 
-/** Request parameters by name; the first value of a repeated one. */
-export type Parameters = ReadonlyMap<string, string>;
+/** A `public` reader does not get the names that an ACL closes while the report is being sent. */
+export type Reader = 'privileged' | 'public';
+
+export interface Question {
+  /** By name; the first value of a repeated one. */
+  readonly parameters: ReadonlyMap<string, string>;
+  readonly reader: Reader;
+}
 
 /** An error, or the fields that precede `command` in the response. */
 type Result = string | Members | Iterable<Entry>;
-type Run = (view: AdminView, parameters: Parameters, world: AdminWorld) => Result;
+type Run = (view: AdminView, question: Question, world: AdminWorld) => Result;
 
 interface Command {
   /** The first name is the one shown in responses. */
@@ -75,7 +81,7 @@ const COMMANDS: readonly Command[] = [
     datadir_size: view.directoryBytes('snap'),
     logdir_size: view.directoryBytes('log'),
   })),
-  serving('dump', ({ lists }) => dump(lists)),
+  withPaths('dump', dump),
   always('environment env envi', ({ config }) => [
     ['zookeeper.version', config.versionText],
     ...config.environment(),
@@ -88,11 +94,11 @@ const COMMANDS: readonly Command[] = [
       digest_version: 2,
     })),
   })),
-  serving('initial_configuration icfg', (_view, _parameters, { configText }) => ({
+  serving('initial_configuration icfg', (_view, _question, { configText }) => ({
     initial_configuration: configText,
   })),
   serving('is_read_only isro', ({ isReadOnly }) => ({ read_only: isReadOnly })),
-  serving('last_snapshot lsnp', ({ snapshotZxid }, _parameters, world) => ({
+  serving('last_snapshot lsnp', ({ snapshotZxid }, _question, world) => ({
     zxid: snapshotZxid < 0 ? 'f'.repeat(16) : snapshotZxid.toString(16),
     timestamp: snapshotZxid < 0 ? -1 : world.snapshotTime(snapshotZxid),
   })),
@@ -111,13 +117,13 @@ const COMMANDS: readonly Command[] = [
     return {};
   }),
   serving('stats stat', (view) => ({ ...serverStats(view), ...briefConnections(view.lists) })),
-  always('system_properties sysp', (_view, _parameters, { properties }) =>
+  always('system_properties sysp', (_view, _question, { properties }) =>
     [...properties].toSorted(([a], [b]) => (a < b ? -1 : 1)),
   ),
   serving('voting_view', votingView),
   serving('watch_summary wchs', ({ lists }) => watchSummary(lists)),
-  serving('watches wchc', ({ lists }) => watches(lists)),
-  serving('watches_by_path wchp', ({ lists }) => watchesByPath(lists)),
+  withPaths('watches wchc', watches),
+  withPaths('watches_by_path wchp', watchesByPath),
   always('zabstate', zabState),
 ];
 
@@ -142,7 +148,7 @@ export function contentOf(name: string): 'probe' | 'report' | 'paths' {
 /** Null for a command that does not exist. */
 export function answerCommand(
   name: string,
-  parameters: Parameters,
+  question: Question,
   view: AdminView,
   world: AdminWorld,
 ): Json | null {
@@ -151,7 +157,7 @@ export function answerCommand(
   if (command.needsServing && !view.serving && !view.isReadOnly) {
     return { command: name, error: NOT_SERVING };
   }
-  const result = command.run(view, parameters, world);
+  const result = command.run(view, question, world);
   const [first] = command.names;
   if (typeof result === 'string') return { error: result, command: first };
   return new Entries(completed(result, first));
@@ -165,6 +171,12 @@ function* completed(result: Members | Iterable<Entry>, command: string): Generat
 
 function serving(names: string, run: Run): Command {
   return { names: names.split(' ') as [string, ...string[]], needsServing: true, run };
+}
+
+function withPaths(names: string, list: typeof dump): Command {
+  return serving(names, ({ lists }, { reader }) => {
+    return list(lists, reader === 'privileged' ? () => true : lists.pathFilter());
+  });
 }
 
 function always(names: string, run: Run): Command {
@@ -190,7 +202,7 @@ function traceMask(view: AdminView): Members {
   return { tracemask: new NumberText(int64Decimal(hi, lo)) };
 }
 
-function setTraceMask(view: AdminView, parameters: Parameters): Result {
+function setTraceMask(view: AdminView, { parameters }: Question): Result {
   const wanted = parameters.get('traceMask');
   const complaint = 'setTraceMask requires long traceMask argument';
   if (wanted === undefined) return complaint;

@@ -11,6 +11,7 @@ import { VALUE_BYTES_MAX, VALUE_LENGTH_MAX } from '../context/text-limits.ts';
 import { Elements, Entries, type Entry, type Members, NumberText } from './json-text.ts';
 import type { LongWordView } from './long-words.ts';
 
+type Filter = (path: string) => boolean;
 type Describe = (connection: ClientConnection, bootMs: number) => Members;
 
 export function connections(view: LongWordView): Members {
@@ -67,10 +68,10 @@ function idOf(connection: ClientConnection | undefined): NumberText {
   return new NumberText(int64Decimal(session.hi, session.lo));
 }
 
-export function dump(view: LongWordView): Members {
+export function dump(view: LongWordView, shows: Filter): Members {
   return {
     expiry_time_to_session_ids: new Entries(expiries(view)),
-    session_id_to_ephemeral_paths: new Entries(ephemerals(view)),
+    session_id_to_ephemeral_paths: new Entries(ephemerals(view, shows)),
   };
 }
 
@@ -87,20 +88,22 @@ function* expiries({ sessionTracker }: LongWordView): Generator<Entry> {
   for (const [atMs, ids] of inOrder) yield [String(Math.round(atMs)), ids];
 }
 
-function* ephemerals({ tree }: LongWordView): Generator<Entry> {
+function* ephemerals({ tree }: LongWordView, shows: Filter): Generator<Entry> {
   for (const [hi, lo] of tree.ephemeralOwners()) {
-    yield [int64Decimal(hi, lo), new Elements(boundedPaths(tree.ephemeralsOf(hi, lo)))];
+    yield [int64Decimal(hi, lo), new Elements(shownPaths(tree.ephemeralsOf(hi, lo), shows))];
   }
 }
 
-/** Truncates each path, and turns null into a yield point. */
-function* boundedPaths(paths: Iterable<string | null>): Generator<string | undefined> {
-  for (const path of paths) yield path === null ? undefined : truncated(path, VALUE_LENGTH_MAX);
+/** Truncates each path, and turns null or a hidden path into a yield point. */
+function* shownPaths(paths: Iterable<string | null>, shows: Filter): Generator<string | undefined> {
+  for (const path of paths) {
+    yield path !== null && shows(path) ? truncated(path, VALUE_LENGTH_MAX) : undefined;
+  }
 }
 
-export function watches(view: LongWordView): Members {
+export function watches(view: LongWordView, shows: Filter): Members {
   const report = view.watchReport();
-  const pathsOf = (id: number) => boundedPaths(report.pathsOf(id, VALUE_BYTES_MAX));
+  const pathsOf = (id: number) => shownPaths(report.pathsOf(id, VALUE_BYTES_MAX), shows);
   function* sessions(): Generator<Entry> {
     for (const id of report.watcherIds()) {
       if (report.isWatcher(id)) yield [idOf(view.connection(id)).text, new Elements(pathsOf(id))];
@@ -110,11 +113,12 @@ export function watches(view: LongWordView): Members {
   return { session_id_to_watched_paths: new Entries(sessions()) };
 }
 
-export function watchesByPath(view: LongWordView): Members {
+export function watchesByPath(view: LongWordView, shows: Filter): Members {
   function* paths(): Generator<Entry> {
     for (const part of view.watchReport().watchedPaths(VALUE_BYTES_MAX)) {
       yield undefined;
       for (const { path, watcherIds } of part.paths) {
+        if (!shows(path)) continue;
         yield [
           truncated(path, VALUE_LENGTH_MAX),
           watcherIds.map((id) => idOf(view.connection(id))),
