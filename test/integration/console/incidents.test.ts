@@ -158,6 +158,24 @@ it('brings back all of a slow deletion, or says how to get what is missing', asy
   assert.equal((await zk.getChildren('/shared')).children.length, 2);
 });
 
+it('does not take ephemerals that the servers hide for none', async (test) => {
+  const { ensemble, page } = await start(test, THREE, '/tree');
+  const auth = [{ scheme: 'digest', auth: 'billing:secret' }];
+  await using holder = await connect(ensemble.connectString, { auth });
+  await holder.create('/billing', '', { acl: [{ scheme: 'auth', id: '', perms: 31 }] });
+  await holder.create('/billing/lock-', '', { ephemeral: true, sequential: true });
+  await signIn(page, 'super', 'a long password');
+  await page.getByRole('navigation').getByRole('link', { name: 'Clients' }).click();
+  const note = /There may be more ephemerals/;
+  await page.getByText(note).nth(1).waitFor();
+  assert.equal(await page.getByText('No client holds a lock').count(), 0);
+  const rows = page.getByRole('region', { name: 'Sessions', exact: true }).getByRole('row');
+  assert.equal(await rows.locator('td:last-child').filter({ hasText: /^0$/ }).count(), 0);
+  await rows.getByRole('button').first().click();
+  await page.getByRole('dialog').getByText(note).waitFor();
+  assert.equal(await page.getByText('Ephemerals (0)').count(), 0);
+});
+
 it('ends a session for a super user, and tells anyone else why not', async (test) => {
   const { ensemble, page } = await start(test, THREE, '/tree');
   await using victim = await connect(ensemble.connectString, { renew: false });

@@ -5,6 +5,7 @@
  */
 
 import { setTimeout as pause } from 'node:timers/promises';
+import { PATHS_HIDDEN } from '../../peer/api/hidden-paths.ts';
 import { askWord } from '../../remote/four-letter-word.ts';
 import { askActivity } from '../../remote/member-activity.ts';
 import { type MemberState, STAGGER_MS } from '../../remote/member-state.ts';
@@ -63,7 +64,7 @@ export class ClientDirectory {
     for (const state of (await this.#serving()).sort((a, b) => isLeader(a) - isLeader(b))) {
       const count = state.figures?.ephemeralCount ?? 0;
       const text = await this.#ask(state, 'dump', 'ephemerals', notes, count);
-      if (text !== null) return { items: parseDump(text), notes: [] };
+      if (text !== null) return { items: parseDump(text), notes: hiddenNotes(text, 'ephemerals') };
     }
     return { items: null, notes: notes.slice(0, 1) };
   }
@@ -75,7 +76,9 @@ export class ClientDirectory {
       const text = await this.#ask(state, 'wchc', 'watches', notes, state.watchCount ?? 0);
       if (text !== null) texts.push(text);
     }
-    return { items: texts.length === 0 ? null : parsePathsBySession(texts.join('\n')), notes };
+    const text = texts.join('\n');
+    notes.push(...hiddenNotes(text, 'watches'));
+    return { items: texts.length === 0 ? null : parsePathsBySession(text), notes };
   }
 
   async #activity() {
@@ -109,4 +112,11 @@ export class ClientDirectory {
       return null;
     }
   }
+}
+
+/** Four-letter words have no login, so this holds for a super user too. */
+function hiddenNotes(text: string, what: string): string[] {
+  if (!text.split('\n').includes(PATHS_HIDDEN)) return [];
+  const remedy = 'Find them in the Tree view, or set zabra.publicZnodeNames=true';
+  return [`There may be more ${what}: the servers hide those that an ACL protects. ${remedy}`];
 }

@@ -19,6 +19,7 @@ export async function listSessions(
 ): Promise<Api['sessions'][1]> {
   const connections = await directory.connections.get();
   const ephemerals = await directory.ephemerals.get();
+  const isExact = ephemerals.items !== null && ephemerals.notes.length === 0;
   const rowOf = (id: string): SessionRow => {
     const connection = connections.items.get(id);
     return {
@@ -28,7 +29,7 @@ export async function listSessions(
       sinceMs: connection?.sinceMs ?? null,
       timeoutMs: connection?.timeoutMs ?? null,
       requestCount: connection?.requestCount ?? null,
-      ephemeralCount: ephemerals.items === null ? null : (ephemerals.items.get(id)?.length ?? 0),
+      ephemeralCount: isExact ? (ephemerals.items.get(id)?.length ?? 0) : null,
     };
   };
   const ids = new Set([...connections.items.keys(), ...(ephemerals.items?.keys() ?? [])]);

@@ -9,9 +9,8 @@ import { int64Decimal, truncated } from '@zabra/protocol';
 import type { ClientConnection } from '../clients/client-connection.ts';
 import { VALUE_BYTES_MAX, VALUE_LENGTH_MAX } from '../context/text-limits.ts';
 import { Elements, Entries, type Entry, type Members, NumberText } from './json-text.ts';
-import type { LongWordView } from './long-words.ts';
+import type { Filter, LongWordView } from './long-words.ts';
 
-type Filter = (path: string) => boolean;
 type Describe = (connection: ClientConnection, bootMs: number) => Members;
 
 export function connections(view: LongWordView): Members {

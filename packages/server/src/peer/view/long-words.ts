@@ -9,6 +9,7 @@
  */
 
 import { int64Hex, printable, zxidToHex } from '@zabra/protocol';
+import { PATHS_HIDDEN } from '../api/hidden-paths.ts';
 import type { ClientConnection } from '../clients/client-connection.ts';
 import { SESSIONLESS_TIMEOUT_MS } from '../clients/client-connections.ts';
 import type { SessionTracker } from '../clients/session-tracker.ts';
@@ -22,6 +23,8 @@ const CONNECTION_BUCKET_MS = SESSIONLESS_TIMEOUT_MS;
 const PATHS_PER_PIECE = 8;
 
 export type LongWordView = Pick<ListView, keyof ListView>;
+
+export type Filter = (path: string) => boolean;
 
 export type Pieces = Generator<string, void, void>;
 
@@ -38,8 +41,25 @@ export function* cons(view: LongWordView): Pieces {
   yield '\n';
 }
 
-export function* dump(view: LongWordView): Pieces {
-  const showsPath = view.pathFilter();
+/** A list with paths ends with one more line if it has left any out. */
+function withPaths(list: (view: LongWordView, showsPath: Filter) => Pieces) {
+  return function* pieces(view: LongWordView): Pieces {
+    const filter = view.pathFilter();
+    let isComplete = true;
+    yield* list(view, (path) => {
+      const isShown = filter(path);
+      isComplete &&= isShown;
+      return isShown;
+    });
+    if (!isComplete) yield `${PATHS_HIDDEN}\n`;
+  };
+}
+
+export const dump = withPaths(sessionsAndEphemerals);
+export const wchc = withPaths(watchesBySession);
+export const wchp = withPaths(watchesByPath);
+
+function* sessionsAndEphemerals(view: LongWordView, showsPath: Filter): Pieces {
   yield 'SessionTracker dump:\n';
   const { localTracker: local, sessionTracker: tracker } = view;
   if (local !== null) {
@@ -71,8 +91,7 @@ export function* wchs(view: LongWordView): Pieces {
   yield `Total watches:${view.dataWatchCount}\n`;
 }
 
-export function* wchc(view: LongWordView): Pieces {
-  const showsPath = view.pathFilter();
+function* watchesBySession(view: LongWordView, showsPath: Filter): Pieces {
   const report = view.watchReport();
   for (const id of report.watcherIds()) {
     let isNamed = false;
@@ -86,8 +105,7 @@ export function* wchc(view: LongWordView): Pieces {
   yield '\n';
 }
 
-export function* wchp(view: LongWordView): Pieces {
-  const showsPath = view.pathFilter();
+function* watchesByPath(view: LongWordView, showsPath: Filter): Pieces {
   for (const { seen, paths } of view.watchReport().watchedPaths(VALUE_BYTES_MAX)) {
     yield* pauses(seen - paths.length);
     for (const { path, watcherIds } of paths) {
