@@ -49,6 +49,8 @@ export interface MemberAnswer {
 export const ASK_MS_MAX = 3000;
 export const NO_LEADER = 'it has no leader';
 const NO_REPLY = 'it closed the connection without a reply. Check maxClientCnxns and TLS';
+const NO_TLS_REPLY =
+  'it closed the connection without a reply, as for a refused certificate or maxClientCnxns';
 const NAME_ALL = 'Name the address of every member, separated by commas';
 const CHECK_SERVER = 'Check that the server runs';
 
@@ -111,7 +113,7 @@ async function poll(
   let text: string;
   try {
     text = await askWord(endpoint.host, endpoint.port, 'srvr', timeoutMs, tls);
-    if (text === '') throw new Error(NO_REPLY);
+    if (text === '') throw new Error(tls === null ? NO_REPLY : NO_TLS_REPLY);
   } catch (error) {
     await endpoint.check?.(null);
     const { message } = error as Error;

@@ -38,8 +38,12 @@ const CASES: readonly (readonly [string, readonly Member[], RegExp])[] = [
   ['the weights are too low', [{ ...ALONE, isWeighted: true }], /lack the weight/],
   ['the members are cut off', [ALONE, ALONE, ALONE], /cannot reach each other/],
   ['a certificate is wrong', [{ ...ALONE, untrusted: [2] }, ALONE, 'down'], /TLS with server 2/],
-  ['a disk is full', [{}, { cause: 'disk' }, 'down'], /because of zk2:2181: its disk is full/],
-  ['a member needs a repair', [{}, { cause: 'damaged' }, 'down'], /zk2:2181: its data is damaged/],
+  ['a disk is full', [{}, { cause: 'disk' }, 'down'], /zk2:2181 reports: its disk is full/],
+  [
+    'a member needs a repair',
+    [{}, { cause: 'damaged' }, 'down'],
+    /zk2:2181 reports: its data is damaged/,
+  ],
   ['an election runs', [{}, {}, 'down'], /electing a leader/],
   ['a leader serves', ['leader', {}, 'down'], /^none$/],
 ];

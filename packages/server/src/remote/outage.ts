@@ -23,7 +23,7 @@ export function outageOf(states: readonly MemberState[]): string | null {
   if (shortage !== null) return shortage;
   const cause = blocked ?? up.find(hasOwnCause);
   if (cause !== undefined) {
-    return `Clients are not served, because of ${addressOf(cause.endpoint)}: ${cause.reason}`;
+    return `Clients are not served. ${addressOf(cause.endpoint)} reports: ${cause.reason}`;
   }
   if (up.every(({ standby }) => standby?.hasQuorum === false)) {
     const remedy = 'Check the election ports in the server.N lines, and the firewall';
@@ -74,5 +74,5 @@ function refusedCertificate(states: readonly MemberState[]): string | null {
   if (!states.some(({ reason }) => /certificate|\balert\b/i.test(reason))) return null;
   const remedy =
     'Check the keystore and the truststore in CLIENT_JVMFLAGS, and those of the servers';
-  return `Cannot establish TLS with the members: a certificate is refused. ${remedy}`;
+  return `Cannot establish TLS with the members: a certificate is probably refused. ${remedy}`;
 }

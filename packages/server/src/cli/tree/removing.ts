@@ -40,6 +40,10 @@ export async function remove(
   const deleting = new Progress('Deleted');
   const { deletedCount, isComplete } = await removeSubtree(client, found, deleting);
   print(`${counted(deletedCount, 'znode')} deleted, in ${deleting.seconds} s\n`);
+  if (isComplete && untilMs !== null && deletedCount < znodeCount) {
+    const rest = counted(znodeCount - deletedCount, 'znode');
+    print(`The other ${rest} were kept or already gone, because clients have changed them since\n`);
+  }
   if (isComplete) return;
   const reason = 'clients have created znodes there since the count, and these are kept';
   const remedy = 'Stop those clients, and run the command again';
