@@ -156,6 +156,26 @@ it('changes nothing for another user or an invalid file, and works without a quo
   });
 });
 
+it('reloads a removed member that still serves, or says that it has not', async (test) => {
+  const extra = [...PATIENT, SUPER_USER, 'reconfigEnabled=true', '4lw.commands.whitelist=srvr'];
+  await TestEnsemble.run({ kinds: THREE, extra }, async (ensemble) => {
+    const [one, two] = await ensemble.startLedByLast();
+    const auth = [{ scheme: 'digest', auth: SUPER_LOGIN }];
+    await (await open(test, addressOf(two), { auth })).reconfig({ leaving: ['1'] });
+    await one.waitForLog(/Configuration \S+ is committed: server\.2/);
+    await one.waitUntilServing(WAIT_MS);
+    await waitFor('the follower without a vote', WAIT_MS, async () => {
+      const { code, text } = await zabra('reload', ...AS_SUPER, addressOf(two));
+      return code === 1 && /Cannot find 1 follower without a vote/.test(text);
+    });
+    add(one, '4lw.commands.whitelist=ruok');
+    assert.match(await succeed('reload', '--dry-run', one.configFile), /1 setting would change/);
+    const named = `${addressOf(one)},localhost:${two.clientPort}`;
+    assert.equal((await succeed('reload', ...AS_SUPER, named)).match(/: changed/g)?.length, 3);
+    assert.equal(await askWord(one.clientPort, 'ruok'), 'imok');
+  });
+});
+
 it('replaces the super user, starts the audit log, and lowers a limit', async (test) => {
   await TestEnsemble.run({ kinds: ['zabra'], extra: [SUPER_USER] }, async (ensemble) => {
     await ensemble.start();
@@ -227,6 +247,19 @@ it('moves the privilege from one certificate to another', async (test) => {
       return (await outcomeOf(former)) === 'NOAUTH' && (await outcomeOf(next)) === 'OK';
     });
     await stop();
+
+    const stranger = new Authority().issue({ subject: [[CN, 'new']] });
+    const flags = [
+      `-Dzookeeper.ssl.keyStore.location=${writePem(ensemble.directory, 'stranger.pem', stranger)}`,
+      `-Dzookeeper.ssl.trustStore.location=${join(ensemble.directory, 'ca.pem')}`,
+    ];
+    test.mock.property(process, 'env', { ...process.env, CLIENT_JVMFLAGS: flags.join(' ') });
+    await refused(
+      /^Cannot establish TLS with the members/m,
+      'status',
+      '--secure',
+      `127.0.0.1:${port}`,
+    );
   });
 });
 

@@ -4,12 +4,15 @@
  */
 
 import path from 'node:path';
+import { isSamePlace } from '@zabra/protocol';
 import type { Command } from 'commander';
 import { counted } from '../host/amount-text.ts';
 import { reloadLocally } from '../host/local-reload.ts';
 import type { ReloadReport } from '../peer/api/commands.ts';
+import { membersBehind } from '../remote/behind-proxy.ts';
+import { sidByteOf } from '../remote/member-identity.ts';
 import { findMembers } from '../remote/member-search.ts';
-import { addressOf, hasAddress } from '../remote/members.ts';
+import { addressOf, endpointsOf, hasAddress } from '../remote/members.ts';
 import { openSession, type SessionFlags } from '../remote/session.ts';
 import { reloadBy } from '../remote/super-commands.ts';
 import { newCommand, withExamples } from './terminal/examples.ts';
@@ -21,6 +24,8 @@ interface ReloadFlags extends SessionFlags {
 }
 
 type Reload = (isPreview: boolean) => Promise<ReloadReport>;
+
+const WITHOUT_QUORUM = 'Without a quorum, run "zabra reload zoo.cfg" on each member';
 
 export function reloadCommand(): Command {
   const program = newCommand(
@@ -49,18 +54,27 @@ export function reloadCommand(): Command {
   ]);
 }
 
-/** Checks the files of all members first, so that a mistake does not leave them different. */
+/** Checks the files of all servers first, so that a mistake does not leave them different. */
 async function reloadMembers(servers: string, flags: SessionFlags, isPreview: boolean) {
   await using sessions = new AsyncDisposableStack();
   const members = await findMembers(servers, flags);
+  // A named server may be a member under another name, or a removed member that still serves.
+  const others = endpointsOf(await membersBehind(servers, flags)).filter((named) => {
+    return !members.some((member) => isSamePlace(member, named));
+  });
   const reloads = new Map<string, Reload>();
-  let isInvalid = false;
-  for (const member of members) {
-    const address = addressOf(member);
+  const sidBytes = new Set<number>();
+  let [isInvalid, missedCount] = [false, 0];
+  for (const server of [...members, ...others]) {
+    const address = addressOf(server);
     try {
-      if (!hasAddress(member)) throw new Error('its client port is unknown. Name its address');
+      if (!hasAddress(server)) throw new Error('its client port is unknown. Name its address');
       const client = sessions.use(await openSession(address, flags));
-      const { error } = await reloadBy(client, true);
+      const isOther = others.includes(server);
+      if (isOther && sidBytes.has(sidByteOf(client))) continue;
+      sidBytes.add(sidByteOf(client));
+      const { error, unjoinedCount } = await reloadBy(client, true);
+      missedCount += unjoinedCount - Number(isOther);
       isInvalid ||= error !== null;
       if (error !== null) throw new Error(error);
       reloads.set(address, (dry) => reloadBy(client, dry));
@@ -70,7 +84,11 @@ async function reloadMembers(servers: string, flags: SessionFlags, isPreview: bo
   }
   const { whyUnlisted } = members[0] ?? {};
   if (whyUnlisted !== undefined) {
-    fail(`Cannot find other members than the named ones: ${whyUnlisted}`);
+    fail(`Cannot find other members than the named ones: ${whyUnlisted}. ${WITHOUT_QUORUM}`);
+  }
+  if (missedCount > 0) {
+    const who = `${counted(missedCount, 'follower')} without a vote, such as a removed member`;
+    fail(`Cannot find ${who}. Such a server serves clients: name its address too, or stop it`);
   }
   if (isInvalid && !isPreview) return fail('No member has changed its settings');
   for (const [address, reload] of reloads) await reloadOne(address, reload, isPreview);

@@ -108,6 +108,8 @@ export interface LogPlan {
   readonly requiredFiles: readonly string[];
   /** Warnings about settings that were ignored or replaced. */
   readonly warnings: readonly string[];
+  /** The warnings about files that could not be read at all. */
+  readonly faults?: readonly string[];
 }
 
 export const ROOT_LOGGER = '';

@@ -45,6 +45,7 @@ export function logConfigFiles(values: ConfigValues): string[] {
 /** Uses the first file that has an appender, or else the levels of the first readable file. */
 function readPlan(values: ConfigValues, warnings: string[]): LogPlan {
   const plans: LogPlan[] = [];
+  const faults: string[] = [];
   for (const key of ['log4j.configurationFile', 'log4j2.configurationFile']) {
     if (values.property(key) === undefined) continue;
     warnings.push(`Logging configuration: ignoring -D${key}: Log4j 2 is not supported`);
@@ -65,10 +66,12 @@ function readPlan(values: ConfigValues, warnings: string[]): LogPlan {
       warnings.push(...plan.warnings);
       plans.push(plan);
     } catch (error) {
-      warnings.push(`Cannot read the logging configuration "${file}": ${(error as Error).message}`);
+      const fault = `Cannot read the logging configuration "${file}": ${(error as Error).message}`;
+      warnings.push(fault);
+      faults.push(fault);
     }
   }
-  return plans.find(hasAppender) ?? plans[0] ?? DEFAULT_LOG_PLAN;
+  return { ...(plans.find(hasAppender) ?? plans[0] ?? DEFAULT_LOG_PLAN), faults };
 }
 
 function hasAppender({ loggers }: LogPlan): boolean {

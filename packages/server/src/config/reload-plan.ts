@@ -46,7 +46,7 @@ export const RELOADABLE = {
   'SASLAuthenticationProvider.superPassword': () => () => [],
 } satisfies Partial<Record<KeyName, (key: string) => Describe>>;
 
-/** Throws a ConfigError if the result would lose audit lines. */
+/** Throws a ConfigError if the result would lose audit lines or the logging configuration. */
 export function planReload(running: ServerSettings, read: ServerSettings): ReloadPlan {
   const deferred = [...read.keyDigests]
     .filter(([key, digest]) => digest !== (running.keyDigests.get(key) ?? digest))
@@ -81,6 +81,9 @@ function livePeer(running: PeerConfig, read: PeerConfig, keepsDigest: boolean): 
 }
 
 function liveLogPlan(running: LogPlan, read: LogPlan, isAudited: boolean): LogPlan {
+  // A start goes on with the default configuration, but here that would replace a working one.
+  const fault = read.faults?.find((one) => running.faults?.includes(one) !== true);
+  if (fault !== undefined) throw new ConfigError(fault);
   const plan = withRunningFiles(read, running);
   const objection = isAudited ? whyAuditIsHidden(plan) : null;
   if (objection !== null) throw new ConfigError(objection);

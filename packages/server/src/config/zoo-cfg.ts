@@ -28,8 +28,11 @@ import type { ServerSettings } from './settings.ts';
 /** An ephemeral owner with high byte 255 marks a TTL znode, so no server may have that ID. */
 const EXTENDED_SID_MAX = 254;
 
-/** `offline` omits TLS and authentication, because work on data files needs no credentials. */
-type Purpose = 'serve' | 'offline';
+/**
+ * `offline` omits TLS and authentication, because work on data files needs no credentials. `reload`
+ * accepts a server that is not in its list, because a removed member goes on serving.
+ */
+type Purpose = 'serve' | 'reload' | 'offline';
 
 /** `text` replaces the content of zoo.cfg. */
 export function loadSettings(
@@ -72,7 +75,7 @@ export function settingsOf(
   purpose: Purpose = 'serve',
 ): ServerSettings {
   checkEachKey(values);
-  if (purpose === 'serve') refuseIneffectiveProtections(values);
+  if (purpose !== 'offline') refuseIneffectiveProtections(values);
   if (values.get('snapshot.compression.method') !== '') {
     values.warn(
       'snapshot.compression.method is set, but snapshots are written without compression',
@@ -121,7 +124,8 @@ function checkTogether(values: ConfigValues, purpose: Purpose): Identity {
   if (configFile === null) warnOfIgnoredProposal(values);
   const lines = [...(members?.members ?? []), ...(proposed?.members ?? [])];
   const own = lines.find(({ sid }) => sid === myid) ?? null;
-  if (ensemble === null && members !== null && myid !== null && own === null) {
+  const isListed = own !== null || purpose === 'reload';
+  if (ensemble === null && members !== null && myid !== null && !isListed) {
     throw new ConfigError(
       `Cannot run standalone as server ${myid}: the only server line is for server ` +
         `${members.members[0]?.sid}. Correct "${myidPath(dataDir)}", or fix or remove that line`,
@@ -144,7 +148,7 @@ function checkTogether(values: ConfigValues, purpose: Purpose): Identity {
   if (ensemble !== null && values.get('zabra.alone')) {
     values.warn('Ignoring "zabra.alone=true" because there are other members: remove this setting');
   }
-  if (ensemble !== null) checkMember(values, myid, own !== null);
+  if (ensemble !== null) checkMember(values, myid, isListed);
   if (configFile !== null) checkWritable(configFile);
   return {
     myid,

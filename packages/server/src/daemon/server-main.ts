@@ -109,7 +109,7 @@ export async function runServer(
 }
 
 function filesOf(args: readonly string[]): SettingsSource {
-  const read = () => loadSettings(args, process.env, versionText());
+  const read = () => loadSettings(args, process.env, versionText(), 'reload');
   return { read, files: [], isAutomatic: () => false };
 }
 

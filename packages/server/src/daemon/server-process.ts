@@ -45,7 +45,7 @@ import { openFileMax, watchOpenFiles } from '../io/open-files.ts';
 import { PageReserve } from '../io/page-reserve.ts';
 import { IoThreads } from '../io/threads/io-threads.ts';
 import { serverPrefaces } from '../io/tls/quorum-tls.ts';
-import { type ReloadReport, SuperCommand } from '../peer/api/commands.ts';
+import { type MemberReport, type ReloadReport, SuperCommand } from '../peer/api/commands.ts';
 import type { PeerStatus } from '../peer/api/peer-status.ts';
 import { type LogLevel, TURN_INTERVAL_MS } from '../peer/api/ready.ts';
 import { AUDIT_SOURCE, auditServer } from '../peer/clients/audit-log.ts';
@@ -203,7 +203,9 @@ export class ServerProcess {
       onUnasked: () => this.#reload(false),
       log: (level, message) => this.#logLine(level, 'QuorumPeerConfig', message),
     });
-    this.#peer.ready.reload = (isPreview) => reloader.reload(isPreview);
+    this.#peer.ready.reload = (isPreview): MemberReport => {
+      return { ...reloader.reload(isPreview), unjoinedCount: this.#peer.unjoinedCount };
+    };
     reloader.start();
   }
 

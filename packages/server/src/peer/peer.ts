@@ -219,6 +219,10 @@ export class Peer {
     return this.#clients.reload(config);
   }
 
+  get unjoinedCount(): number {
+    return this.#view.unjoinedCount;
+  }
+
   /** `state` is one of `SettingsState`. */
   onSettingsState(state: number): void {
     this.#server.stats.settingsState = state;

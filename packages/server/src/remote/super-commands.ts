@@ -2,7 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { isZooKeeperError, type ZooKeeperClient } from '@zabra/client';
-import { type ReloadReport, SuperCommand } from '../peer/api/commands.ts';
+import { type MemberReport, SuperCommand } from '../peer/api/commands.ts';
 
 const ANSWER_MS_MAX = 10_000;
 const END_MS_MAX = 30_000;
@@ -14,9 +14,9 @@ const REFUSALS: Readonly<Record<string, string>> = {
   UNIMPLEMENTED: 'the server lacks this command: it is Apache ZooKeeper, or an older Zabra',
 };
 
-export async function reloadBy(client: ZooKeeperClient, isPreview: boolean): Promise<ReloadReport> {
+export async function reloadBy(client: ZooKeeperClient, isPreview: boolean): Promise<MemberReport> {
   const name = isPreview ? SuperCommand.PREVIEW_RELOAD : SuperCommand.RELOAD;
-  return (await send(client, name)) as ReloadReport;
+  return (await send(client, name)) as MemberReport;
 }
 
 /**

@@ -34,6 +34,12 @@ export interface ReloadReport {
   readonly closedCount: number;
 }
 
+/** The reply to a reload in a session. */
+export interface MemberReport extends ReloadReport {
+  /** On a leader, the followers that are not in the member list. They serve clients too. */
+  readonly unjoinedCount: number;
+}
+
 /** The part of `PeerConfig` that a reload replaces. Nothing may keep a copy of these values. */
 export type LiveConfig = Pick<
   PeerConfig,

@@ -80,7 +80,7 @@ export function readPodSettings(start: PodStart, shared: string): ServerSettings
   const base = withPodLines(shared, environment);
   const zooCfg = path.join(home, 'conf', 'zoo.cfg');
   const args = [...superDigestFlags(adminLogin(adminPasswordFile), base, environment), zooCfg];
-  return loadSettings(args, environment, '', 'serve', podZooCfg(base, plan, listedIn(zooCfg)));
+  return loadSettings(args, environment, '', 'reload', podZooCfg(base, plan, listedIn(zooCfg)));
 }
 
 /** The zoo.cfg of this pod without the members. Throws a ConfigError. */
