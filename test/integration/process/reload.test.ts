@@ -9,6 +9,7 @@ import { type ConnectOptions, connect, type ZooKeeperClient } from '@zabra/clien
 import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { makeDirectory, runZabra } from '#server/host/program.test-kit.js';
 import { Authority, CN, writePem } from '#server/io/tls/certificates.test-kit.js';
+import { ChangingEnsemble, SUPER } from './changing-ensemble.ts';
 import { PATIENT, SUPER_USER, TestEnsemble } from './ensemble.ts';
 import { askWord } from './four-letter-word.ts';
 import { ProxyProcess } from './proxy-process.ts';
@@ -166,13 +167,41 @@ it('reloads a removed member that still serves, or says that it has not', async 
     await one.waitUntilServing(WAIT_MS);
     await waitFor('the follower without a vote', WAIT_MS, async () => {
       const { code, text } = await zabra('reload', ...AS_SUPER, addressOf(two));
-      return code === 1 && /Cannot find 1 follower without a vote/.test(text);
+      return code === 1 && /Cannot find server 1: it is not in the member list/.test(text);
     });
     add(one, '4lw.commands.whitelist=ruok');
     assert.match(await succeed('reload', '--dry-run', one.configFile), /1 setting would change/);
     const named = `${addressOf(one)},localhost:${two.clientPort}`;
     assert.equal((await succeed('reload', ...AS_SUPER, named)).match(/: changed/g)?.length, 3);
     assert.equal(await askWord(one.clientPort, 'ruok'), 'imok');
+  });
+});
+
+it('reports an unlisted server with a high ID, but not the observer of a backup', async (test) => {
+  await ChangingEnsemble.run(['zabra', 'zabra'], async (ensemble) => {
+    await ensemble.startFirst();
+    const servers = ensemble.connectString(1);
+    const args = ['reload', `--auth=digest:${SUPER.auth}`, servers];
+    const backup = runZabra(
+      'snapshot',
+      'save',
+      servers,
+      join(ensemble.directory, 'log'),
+      '--schedule=1h',
+    );
+    test.after(async () => {
+      backup.process.kill('SIGTERM');
+      await backup.ended;
+    });
+    await backup.until(/^Recording into/m, WAIT_MS);
+    await succeed(...args);
+    const line = ensemble.line(2).replace('server.2', 'server.104');
+    const joiner = ensemble.start(2, [ensemble.line(1), line]);
+    await joiner.end('SIGKILL');
+    writeFileSync(join(ensemble.directory, 's2/data/myid'), '104');
+    joiner.start();
+    await joiner.waitUntilServing(WAIT_MS);
+    await refused(/Cannot find server 104/, ...args);
   });
 });
 

@@ -12,7 +12,7 @@ import type { ReloadReport } from '../peer/api/commands.ts';
 import { membersBehind } from '../remote/behind-proxy.ts';
 import { sidByteOf } from '../remote/member-identity.ts';
 import { findMembers } from '../remote/member-search.ts';
-import { addressOf, endpointsOf, hasAddress } from '../remote/members.ts';
+import { addressOf, endpointsOf, hasAddress, RECORDER_ID_MIN } from '../remote/members.ts';
 import { openSession, type SessionFlags } from '../remote/session.ts';
 import { reloadBy } from '../remote/super-commands.ts';
 import { newCommand, withExamples } from './terminal/examples.ts';
@@ -25,7 +25,8 @@ interface ReloadFlags extends SessionFlags {
 
 type Reload = (isPreview: boolean) => Promise<ReloadReport>;
 
-const WITHOUT_QUORUM = 'Without a quorum, run "zabra reload zoo.cfg" on each member';
+const WITHOUT_QUORUM =
+  'See "zabra status" for the cause. Without a quorum, run "zabra reload zoo.cfg" on each member';
 
 export function reloadCommand(): Command {
   const program = newCommand(
@@ -64,17 +65,17 @@ async function reloadMembers(servers: string, flags: SessionFlags, isPreview: bo
   });
   const reloads = new Map<string, Reload>();
   const sidBytes = new Set<number>();
-  let [isInvalid, missedCount] = [false, 0];
+  const unlisted = new Set<number>();
+  let isInvalid = false;
   for (const server of [...members, ...others]) {
     const address = addressOf(server);
     try {
       if (!hasAddress(server)) throw new Error('its client port is unknown. Name its address');
       const client = sessions.use(await openSession(address, flags));
-      const isOther = others.includes(server);
-      if (isOther && sidBytes.has(sidByteOf(client))) continue;
+      if (others.includes(server) && sidBytes.has(sidByteOf(client))) continue;
       sidBytes.add(sidByteOf(client));
-      const { error, unjoinedCount } = await reloadBy(client, true);
-      missedCount += unjoinedCount - Number(isOther);
+      const { error, unlistedSids } = await reloadBy(client, true);
+      for (const sid of unlistedSids) unlisted.add(sid);
       isInvalid ||= error !== null;
       if (error !== null) throw new Error(error);
       reloads.set(address, (dry) => reloadBy(client, dry));
@@ -86,9 +87,10 @@ async function reloadMembers(servers: string, flags: SessionFlags, isPreview: bo
   if (whyUnlisted !== undefined) {
     fail(`Cannot find other members than the named ones: ${whyUnlisted}. ${WITHOUT_QUORUM}`);
   }
-  if (missedCount > 0) {
-    const who = `${counted(missedCount, 'follower')} without a vote, such as a removed member`;
-    fail(`Cannot find ${who}. Such a server serves clients: name its address too, or stop it`);
+  for (const sid of unlisted) {
+    if (sid >= RECORDER_ID_MIN || sidBytes.has(sid % 256)) continue;
+    const why = 'it is not in the member list, but may serve clients';
+    fail(`Cannot find server ${sid}: ${why}. Name its address too, or stop it`);
   }
   if (isInvalid && !isPreview) return fail('No member has changed its settings');
   for (const [address, reload] of reloads) await reloadOne(address, reload, isPreview);

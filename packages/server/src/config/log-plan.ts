@@ -123,6 +123,10 @@ export const DEFAULT_LOG_PLAN: LogPlan = {
   warnings: [],
 };
 
+export function unreadableText(file: string, { message }: Error): string {
+  return `Cannot read the logging configuration "${file}": ${message}`;
+}
+
 export function levelNamed(word: string): number | undefined {
   const name = word.trim().toUpperCase();
   return Object.hasOwn(Level, name) ? Level[name as keyof typeof Level] : undefined;

@@ -14,7 +14,7 @@ import type { ConfigValues } from './config-values.ts';
 import { BUILT_IN } from './java-properties.ts';
 import type { LogSurroundings } from './log-element.ts';
 import { hasEntry } from './log-flags.ts';
-import { DEFAULT_LOG_PLAN, type LogPlan, levelNamed } from './log-plan.ts';
+import { DEFAULT_LOG_PLAN, type LogPlan, levelNamed, unreadableText } from './log-plan.ts';
 import { log4jPlan } from './log4j-file.ts';
 import { logbackPlan, pathOfUrl } from './logback-file.ts';
 import { isZone } from './time-zone.ts';
@@ -64,9 +64,10 @@ function readPlan(values: ConfigValues, warnings: string[]): LogPlan {
     try {
       const plan = read(file, surroundingsOf(values, warnings));
       warnings.push(...plan.warnings);
+      faults.push(...(plan.faults ?? []));
       plans.push(plan);
     } catch (error) {
-      const fault = `Cannot read the logging configuration "${file}": ${(error as Error).message}`;
+      const fault = unreadableText(file, error as Error);
       warnings.push(fault);
       faults.push(fault);
     }

@@ -10,7 +10,13 @@ import path from 'node:path';
 import { orElse } from './attempt.ts';
 import { dateFormatter } from './date-format.ts';
 import { type ElementScope, LogElement, type LogSurroundings } from './log-element.ts';
-import { DEFAULT_LOG_PLAN, type LoggerPlan, type LogPlan, ROOT_LOGGER } from './log-plan.ts';
+import {
+  DEFAULT_LOG_PLAN,
+  type LoggerPlan,
+  type LogPlan,
+  ROOT_LOGGER,
+  unreadableText,
+} from './log-plan.ts';
 import { LogbackAppenders } from './logback-appenders.ts';
 import { flagOf } from './parse-rules.ts';
 import { parseProperties, readPropertiesText } from './properties-file.ts';
@@ -30,6 +36,7 @@ class LogbackFile {
   readonly #file: string;
   readonly #surroundings: LogSurroundings;
   readonly #warnings = new Set<string>();
+  readonly #faults: string[] = [];
   readonly #variables = {
     local: new Map<string, string>(),
     context: new Map([
@@ -66,7 +73,16 @@ class LogbackFile {
     const loggers = new Map(DEFAULT_LOG_PLAN.loggers);
     for (const element of this.#loggerElements) this.#readLogger(element, loggers);
     for (const document of this.#documents) document.reportUnread();
-    return { ...DEFAULT_LOG_PLAN, loggers, warnings: [...this.#warnings] };
+    return { ...DEFAULT_LOG_PLAN, loggers, warnings: [...this.#warnings], faults: this.#faults };
+  }
+
+  #read<T>(file: string, read: (file: string) => T): T {
+    try {
+      return read(file);
+    } catch (error) {
+      this.#faults.push(unreadableText(file, error as Error));
+      throw error;
+    }
   }
 
   #lookup(name: string): string | undefined {
@@ -84,7 +100,7 @@ class LogbackFile {
 
   /** `chain` is the file to read, followed by those that include it. */
   #readDocument(chain: readonly string[], topName: string): LogElement {
-    const top = new LogElement(readXmlFile(chain[0] ?? ''), this.#scope);
+    const top = new LogElement(this.#read(chain[0] ?? '', readXmlFile), this.#scope);
     if (top.raw.name !== topName && top.raw.name !== 'configuration') {
       throw new Error(`the top-level element is <${top.raw.name}>, expected <${topName}>`);
     }
@@ -131,7 +147,7 @@ class LogbackFile {
     const variables = this.#variablesOf(element);
     const file = this.#fileOf(element);
     if (file !== undefined) {
-      const entries = parseProperties(readPropertiesText(file));
+      const entries = parseProperties(this.#read(file, readPropertiesText));
       for (const [name, value] of entries) variables.set(name, value);
       return;
     }

@@ -62,21 +62,23 @@ for (const [name, before, files, changes, deferred] of CASES) {
   });
 }
 
-it('refuses a logging configuration that has become unreadable, but not one that was', () => {
-  const file = path.join(home, 'logback.xml');
-  const read = (text: string | null) => {
-    if (text === null) fs.rmSync(file);
-    else fs.writeFileSync(file, text);
-    const args = [`-Dlogback.configurationFile=${file}`, path.join(home, 'zoo.cfg')];
-    return loadSettings(args, {}, '', 'reload', `dataDir=${home}\nclientPort=2181`);
-  };
-  const running = read('<configuration><root level="WARN"/></configuration>');
-  for (const text of ['<configuration><root level="WARN"/>', '', null]) {
-    const broken = read(text);
-    assert.throws(() => planReload(running, broken), /Cannot read the logging configuration/);
-    assert.deepEqual(planReload(broken, broken).changes, []);
-  }
-});
+for (const name of ['logback.xml', 'included.xml'])
+  it(`refuses a ${name} that has become unreadable, but not one that was`, () => {
+    const [main, file] = [path.join(home, 'logback.xml'), path.join(home, name)];
+    fs.writeFileSync(main, `<configuration><include file="${file}"/></configuration>`);
+    const read = (text: string | null) => {
+      if (text === null) fs.rmSync(file);
+      else fs.writeFileSync(file, text);
+      const args = [`-Dlogback.configurationFile=${main}`, path.join(home, 'zoo.cfg')];
+      return loadSettings(args, {}, '', 'reload', `dataDir=${home}\nclientPort=2181`);
+    };
+    const running = read('<configuration><root level="WARN"/></configuration>');
+    for (const text of ['<configuration><root level="WARN"/>', '', null]) {
+      const broken = read(text);
+      assert.throws(() => planReload(running, broken), /Cannot read the logging configuration/);
+      assert.deepEqual(planReload(broken, broken).changes, []);
+    }
+  });
 
 it('the manual names every key that a reload applies', () => {
   const page = new URL('../../../../docs/reference/reload.md', import.meta.url);

@@ -204,7 +204,7 @@ export class ServerProcess {
       log: (level, message) => this.#logLine(level, 'QuorumPeerConfig', message),
     });
     this.#peer.ready.reload = (isPreview): MemberReport => {
-      return { ...reloader.reload(isPreview), unjoinedCount: this.#peer.unjoinedCount };
+      return { ...reloader.reload(isPreview), unlistedSids: this.#peer.unlistedSids };
     };
     reloader.start();
   }

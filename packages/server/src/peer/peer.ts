@@ -219,8 +219,8 @@ export class Peer {
     return this.#clients.reload(config);
   }
 
-  get unjoinedCount(): number {
-    return this.#view.unjoinedCount;
+  get unlistedSids(): readonly number[] {
+    return this.#view.unlistedSids;
   }
 
   /** `state` is one of `SettingsState`. */

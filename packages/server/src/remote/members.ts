@@ -30,6 +30,8 @@ export interface MemberEndpoint {
 export type ListedEndpoint = MemberEndpoint & { readonly sid: number };
 
 export const PORT_DEFAULT = 2181;
+/** The observer of a backup, which serves no clients, has a random ID from this one on. */
+export const RECORDER_ID_MIN = 2 ** 20;
 
 /**
  * A server may list itself under a wildcard such as 0.0.0.0, which no other machine can connect to.

@@ -36,8 +36,8 @@ export interface ReloadReport {
 
 /** The reply to a reload in a session. */
 export interface MemberReport extends ReloadReport {
-  /** On a leader, the followers that are not in the member list. They serve clients too. */
-  readonly unjoinedCount: number;
+  /** The learners of this server that are not in the member list. They may serve clients too. */
+  readonly unlistedSids: readonly number[];
 }
 
 /** The part of `PeerConfig` that a reload replaces. Nothing may keep a copy of these values. */

@@ -255,6 +255,12 @@ export class PeerView implements AdminView, MetricView {
     return this.#countSynced(({ isObserver, sid }) => !isObserver && isUnjoined(sid));
   }
 
+  get unlistedSids(): number[] {
+    const sids = new Set([...this.#learners, ...this.observerHandlers()].map(({ sid }) => sid));
+    for (const { sid } of this.ensemble?.members ?? []) sids.delete(sid);
+    return [...sids];
+  }
+
   get packetsToLearners(): ReadonlyMap<string, number> {
     return new Map(this.#learners.map(({ sid, traffic }) => [String(sid), traffic.sent]));
   }

@@ -16,6 +16,7 @@ import { loadHistory, type StoredState } from '../../offline/stored-history.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import type { Deadline } from '../deadline.ts';
 import { EnsembleView } from '../ensemble-view.ts';
+import { RECORDER_ID_MIN } from '../members.ts';
 import type { SessionFlags } from '../session.ts';
 import { Recorder } from './recorder.ts';
 
@@ -37,7 +38,7 @@ export interface FollowFlags extends SessionFlags {
 function randomId({ members }: EnsembleConfig): number {
   const bytes = Array.from({ length: 254 }, (_, index) => 254 - index);
   const low = bytes.find((byte) => members.every(({ sid }) => sid % 256 !== byte)) ?? 0;
-  return randomInt(2 ** 12, 2 ** 23) * 256 + low;
+  return randomInt(RECORDER_ID_MIN / 256, 2 ** 23) * 256 + low;
 }
 
 /** `wantedZxid`: everything that was committed before the call is at or below it. */
