@@ -120,7 +120,11 @@ export class ListedMembers {
 
   async #introduceTo({ host, port }: HostPort): Promise<void> {
     for (;;) {
-      const reply = await this.#send(host, port).catch(() => null);
+      const send = () => this.#send(host, port).catch(() => null);
+      const first = await send();
+      // A member that is killed closes the connection too, but then accepts no second one.
+      if (first === 'closed') await pause(LOOK_MS, undefined, { ref: false });
+      const reply = first === 'closed' ? await send() : first;
       if (reply === 'closed') {
         if (!this.#openMs.has(host)) {
           this.#options.warn(`The member ports admit every host while those of "${host}" do`);
