@@ -2,10 +2,15 @@
 
 import net from 'node:net';
 import {
+  type DigestExchange,
+  type DigestLogin,
+  EMPTY_BYTES,
   FrameReader,
   JuteReader,
   JuteWriter,
+  OpCode,
   RingQueue,
+  readReplyHeader,
   writeConnectRequest,
   Xid,
 } from '@zabra/protocol';
@@ -19,7 +24,7 @@ const REPLY_BYTES_MAX = 2 ** 30;
 const HANDSHAKE_MS_MAX = 60_000;
 
 export class LoadConnection {
-  /** Resolves to whether the session was established. */
+  /** Resolves to whether the session was established and has logged in. */
   readonly opened: Promise<boolean>;
   isClosed = false;
   onReply: OnReply = () => undefined;
@@ -30,17 +35,21 @@ export class LoadConnection {
   readonly #waiting = new RingQueue<{ readonly sinceMs: number; readonly isRefused: boolean }>();
   #xid = 0;
 
-  constructor(port: number) {
+  constructor(port: number, login: DigestLogin) {
     const { promise, resolve } = Promise.withResolvers<boolean>();
     this.opened = promise;
     const socket = net.connect({ host: HOST, port, noDelay: true, timeout: HANDSHAKE_MS_MAX });
     this.#socket = socket;
-    let isOpen = false;
+    const exchange = login.begin();
+    let step: 'connecting' | 'logging in' | 'open' = 'connecting';
     const frames = new FrameReader(REPLY_BYTES_MAX, {
       onFrame: (buffer, start, end) => {
-        if (isOpen) this.#onFrame(buffer, start, end);
-        else {
-          isOpen = true;
+        if (step === 'open') this.#onFrame(buffer, start, end);
+        else if (step === 'connecting') {
+          step = 'logging in';
+          this.#sendToken(EMPTY_BYTES);
+        } else if (this.#isLoggedIn(exchange, this.#reader.reset(buffer, start, end))) {
+          step = 'open';
           socket.setTimeout(0);
           resolve(true);
         }
@@ -87,6 +96,24 @@ export class LoadConnection {
 
   close(): void {
     this.#socket.destroy();
+  }
+
+  #sendToken(token: Uint8Array): void {
+    const w = this.#output;
+    w.int(0);
+    w.int(++this.#xid);
+    w.int(OpCode.sasl);
+    w.bytes(token);
+    w.patchInt(0, w.position - 4);
+    this.flush();
+  }
+
+  /** Takes the next step of the login. `r` is at the server's reply. */
+  #isLoggedIn(exchange: DigestExchange, r: JuteReader): boolean {
+    const next = exchange.onToken(readReplyHeader(r).err === 0 ? r.bytes() : null);
+    if (next.kind === 'answer') this.#sendToken(next.token);
+    if (next.kind === 'fault') this.close();
+    return next.kind === 'done';
   }
 
   #onFrame(buffer: Uint8Array, start: number, end: number): void {

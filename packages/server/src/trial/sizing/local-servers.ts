@@ -10,6 +10,7 @@ import { orElse } from '../../config/attempt.ts';
 import { propertyLine } from '../../config/properties-file.ts';
 import { askWord } from '../../remote/four-letter-word.ts';
 import { type Reservation, reservePorts } from '../../testing/reserved-ports.ts';
+import { JAAS_FILE, LOGIN_SETTINGS, PrivateLogin } from './private-login.ts';
 import { SESSION_TIMEOUT_MS } from './workload.ts';
 
 export interface ServerProgram {
@@ -40,6 +41,7 @@ const MS_PER_CLOCK_TICK = 10;
 
 export class LocalServers implements AsyncDisposable {
   readonly clientPorts: readonly number[];
+  readonly login = new PrivateLogin();
   readonly #program: ServerProgram;
   readonly #directory: string;
   readonly #reservation: Reservation;
@@ -119,14 +121,16 @@ export class LocalServers implements AsyncDisposable {
       `maxSessionTimeout=${SESSION_TIMEOUT_MS}`,
       'admin.enableServer=false',
       'extendedTypesEnabled=true',
-      // The workload has no passwords.
+      // The workload has no passwords, so one login protects the whole tree instead of its ACLs.
       'skipACL=yes',
+      ...LOGIN_SETTINGS,
       ...this.#program.settings,
       ...this.clientPorts.map(
         (port, at) => `server.${at + 1}=${HOST}:${port + 1}:${port + 2};${HOST}:${port}`,
       ),
     ];
     fs.writeFileSync(path.join(home, 'zoo.cfg'), `${lines.join('\n')}\n`);
+    fs.writeFileSync(path.join(home, JAAS_FILE), this.login.jaasText, { mode: 0o600 });
     for (const [name, text] of Object.entries(this.#program.files ?? {})) {
       fs.writeFileSync(path.join(home, name), text);
     }

@@ -5,7 +5,13 @@
 
 import { createHistogram } from 'node:perf_hooks';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import { EMPTY_BYTES, JuteWriter, OPEN_ACL_UNSAFE, OpCode } from '@zabra/protocol';
+import {
+  type DigestLogin,
+  EMPTY_BYTES,
+  JuteWriter,
+  OPEN_ACL_UNSAFE,
+  OpCode,
+} from '@zabra/protocol';
 import { RecordingReader } from '../recording/recording-reader.ts';
 import { type TxnContent, writeRequestFor } from '../replay/txn-content.ts';
 import { LoadConnection } from './load-connection.ts';
@@ -46,10 +52,10 @@ export class Player implements Disposable {
   }
 
   /** Spreads the connections over the servers, and lets their compilers see reads and writes. */
-  async prepare(ports: readonly number[]): Promise<void> {
+  async prepare(ports: readonly number[], login: DigestLogin): Promise<void> {
     const count = Math.max(this.#workload.connectionCount, ports.length);
     for (let index = 0; index < count; index++) {
-      this.#connections.push(await connectTo(ports[index % ports.length] as number));
+      this.#connections.push(await connectTo(ports[index % ports.length] as number, login));
     }
     const [create, ...steady] = warmUpRequests() as [Uint8Array, ...Uint8Array[]];
     this.#connections[0]?.add(create, 0);
@@ -118,9 +124,9 @@ export class Player implements Disposable {
 }
 
 /** A member that has just started to serve may still close a connection. */
-async function connectTo(port: number): Promise<LoadConnection> {
+async function connectTo(port: number, login: DigestLogin): Promise<LoadConnection> {
   for (let attempt = 0; attempt < CONNECT_TRIES; attempt++) {
-    const connection = new LoadConnection(port);
+    const connection = new LoadConnection(port, login);
     if (await connection.opened) return connection;
     await sleep(RETRY_MS);
   }

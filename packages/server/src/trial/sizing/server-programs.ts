@@ -6,6 +6,7 @@ import process from 'node:process';
 import { EXECUTABLE } from '../../host/executable.ts';
 import type { PeerConfig } from '../../peer/api/peer-config.ts';
 import type { ServerProgram } from './local-servers.ts';
+import { LOGIN_FLAGS } from './private-login.ts';
 
 const APACHE_MAIN = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
 /** The heap that zkServer.sh gives a server by default. */
@@ -56,7 +57,7 @@ const LOGBACK_TEXT = `<configuration>
 `;
 
 function flagsOf({ juteMaxBufferBytes }: PeerConfig): string[] {
-  return [`-Djute.maxbuffer=${juteMaxBufferBytes}`];
+  return [`-Djute.maxbuffer=${juteMaxBufferBytes}`, ...LOGIN_FLAGS];
 }
 
 /** The operator's settings that have the largest effect on the cost of a write. */

@@ -115,7 +115,7 @@ async function runStep(
   await using servers = await LocalServers.create(program, path.join(directory, 'servers'));
   const startMs = await servers.start(workload.snapshotFile);
   using player = new Player(workload);
-  await player.prepare(servers.clientPorts);
+  await player.prepare(servers.clientPorts, servers.login.client);
   const before = servers.usage();
   const played = await player.play(speed, stepMs);
   const after = servers.usage();
