@@ -49,7 +49,8 @@ const valueOf = (bytes: number): Buffer => fieldOf(2, Buffer.alloc(bytes));
 export class EtcdSide {
   readonly ensemble = { end: (): Promise<void> => this.#end() };
   readonly #directory = mkdtempSync(join(tmpdir(), 'zabra-etcd-'));
-  readonly #members: ChildProcess[] = [];
+  readonly #arguments: string[][] = [];
+  #members: ChildProcess[] = [];
   #clientPorts: number[] = [];
   #connections: GrpcConnection[] = [];
   /** The operations of the current workload; null until its first slice. */
@@ -70,10 +71,19 @@ export class EtcdSide {
         'advertise-client-urls': urlOf(side.#clientPorts[at]),
         'initial-cluster': MEMBERS.map((other) => `m${other}=${urlOf(delayed[other])}`).join(),
       };
-      const words = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
-      side.#members.push(spawn('etcd', words, { stdio: 'ignore' }));
+      side.#arguments.push(Object.entries(options).map(([name, value]) => `--${name}=${value}`));
     }
+    side.#spawn();
     return side;
+  }
+
+  #spawn(): void {
+    this.#members = this.#arguments.map((words) => spawn('etcd', words, { stdio: 'ignore' }));
+  }
+
+  async #kill(): Promise<void> {
+    const running = this.#members.filter((member) => member.kill('SIGKILL'));
+    await Promise.all(running.map((member) => once(member, 'exit')));
   }
 
   async fill({ keyCount }: DataSet): Promise<void> {
@@ -94,11 +104,15 @@ export class EtcdSide {
     };
     await Promise.all(this.#connections.map(fill));
     this.disconnect();
+    if (keyCount === 0) return;
+    // After large transactions, the reads of etcd 3.4 stay slow until it restarts.
+    await this.#kill();
+    this.#spawn();
   }
 
   /** The leader comes last, so that a single connection goes to a follower. */
   async connect(count: number): Promise<void> {
-    const ports = await waitFor('a leader of etcd', 30_000, async () => {
+    const ports = await waitFor('a leader of etcd', 120_000, async () => {
       const ordered: number[] = [];
       for (const port of this.#clientPorts) {
         const metrics = await fetch(`${urlOf(port)}/metrics`).then((r) => r.text(), String);
@@ -170,8 +184,7 @@ export class EtcdSide {
   }
 
   async #end(): Promise<void> {
-    const running = this.#members.filter((member) => member.kill('SIGKILL'));
-    await Promise.all(running.map((member) => once(member, 'exit')));
+    await this.#kill();
     rmSync(this.#directory, { recursive: true, force: true });
   }
 }
