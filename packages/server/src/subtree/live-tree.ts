@@ -41,12 +41,25 @@ export class LiveTree implements TreeSource {
     this.#readsAcls = readsAcls;
   }
 
-  async read(paths: readonly string[]): Promise<readonly (Znode | null)[]> {
+  async read(
+    paths: readonly string[],
+    nameCountMax = Infinity,
+  ): Promise<readonly (Znode | null)[]> {
     const batches: (readonly string[])[] = [];
     for (let at = 0; at < paths.length; at += BATCH_COUNT) {
       batches.push(paths.slice(at, at + BATCH_COUNT));
     }
-    return (await Promise.all(batches.map((batch) => this.#readBatch(batch)))).flat();
+    const known = (await Promise.all(batches.map((batch) => this.#readData(batch)))).flat();
+    let nameCount = 0;
+    const overAt = known.findIndex(
+      (one) => (nameCount += one?.stat.numChildren ?? 0) > nameCountMax,
+    );
+    const how = { idempotent: true, attempts: this.#attempts };
+    return await Promise.all(
+      paths
+        .slice(0, overAt < 0 ? paths.length : Math.max(overAt, 1))
+        .map((path, index) => retry(() => this.#znode(path, known[index] ?? null), how)),
+    );
   }
 
   async close(): Promise<void> {
@@ -54,21 +67,15 @@ export class LiveTree implements TreeSource {
   }
 
   /** Reads the paths in one request, which is many times faster than one request each. */
-  async #readBatch(paths: readonly string[]): Promise<readonly (Znode | null)[]> {
+  async #readData(paths: readonly string[]): Promise<readonly (DataResult | null)[]> {
     const reads = paths.map((path) => ({ op: 'getData', path }) as const);
     // If the reply would be too large, read the znodes one by one, so that each reports its own
     // error.
     const results = await this.client.multiRead(reads).catch(() => []);
-    return await Promise.all(
-      paths.map((path, index) => {
-        const result = results[index];
-        const known = result?.op === 'getData' ? result : null;
-        return retry(() => this.#znode(path, known), {
-          idempotent: true,
-          attempts: this.#attempts,
-        });
-      }),
-    );
+    return paths.map((_, index) => {
+      const result = results[index];
+      return result?.op === 'getData' ? result : null;
+    });
   }
 
   async #znode(path: string, known: DataResult | null): Promise<Znode | null> {

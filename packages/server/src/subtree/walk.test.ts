@@ -9,9 +9,13 @@ import { Ancestors, everyChild, walk } from './walk.ts';
 describe('walk', () => {
   it('visits each znode of either tree once, after its parent, in name order', async () => {
     await fc.assert(
-      fc.property(TREES, TREES, async (one, other) => {
+      fc.property(TREES, TREES, fc.integer({ min: 1, max: 20 }), async (one, other, countMax) => {
         const trees = [new PlainTree(one), new PlainTree(other)];
-        const subtrees = trees.map((tree) => ({ tree, root: '/' }));
+        // Each tree leaves out the last paths of a round, as a live one does for wide parents.
+        const subtrees = trees.map((tree, side) => {
+          const read = (all: readonly string[]) => tree.read(all.slice(0, countMax + side));
+          return { tree: { hasSystemZnode: false, read, close: () => tree.close() }, root: '/' };
+        });
         const paths: string[] = [];
         for await (const { path, found } of walk(subtrees, everyChild)) {
           paths.push(path);

@@ -35,6 +35,8 @@ const READ_MIN = 16;
 const READ_MAX = 1024;
 /** The target data size of one round of reads, estimated from the previous round. */
 const ROUND_BYTES = 4 << 20;
+/** The children that one round lists. Their names stay in memory until they are visited. */
+const ROUND_NAMES = 1 << 15;
 
 /**
  * `childrenOf` returns the children to visit, in any order. If `beforeFirst` is given, each round
@@ -54,7 +56,8 @@ export async function* walk(
     const steps = unread(first, count, subtrees);
     const bytes = await readAll(subtrees, steps, beforeFirst);
     count = bytes > ROUND_BYTES ? Math.max(READ_MIN, count >> 2) : Math.min(READ_MAX, count * 2);
-    for (const step of steps) insertChildren(step, childrenOf(step as Visit));
+    for (const step of steps)
+      if (step.found !== null) insertChildren(step, childrenOf(step as Visit));
     while (first !== null && first.found !== null) {
       const visit = first as Visit & Step;
       first = stepAfter(first);
@@ -95,16 +98,21 @@ function stepAfter(step: Step): Step | null {
   return step.next as Step | null;
 }
 
-/** Returns the number of data bytes read. */
+/** Returns the number of data bytes read. The last steps may stay unread. */
 async function readAll(
   subtrees: readonly Subtree[],
   steps: readonly Step[],
   beforeFirst?: () => Promise<unknown>,
 ): Promise<number> {
-  let bytes = 0;
+  let [bytes, readCount] = [0, steps.length];
   const read = async ({ tree, root }: Subtree, side: number) => {
     const there = steps.filter(({ sides: bits }) => (bits & (1 << side)) !== 0);
-    const znodes = await tree.read(there.map(({ path }) => pathAt(root, path)));
+    const znodes = await tree.read(
+      there.map(({ path }) => pathAt(root, path)),
+      ROUND_NAMES,
+    );
+    const left = there[znodes.length];
+    if (left !== undefined) readCount = Math.min(readCount, steps.indexOf(left));
     for (const znode of znodes) bytes += znode?.data?.length ?? 0;
     return new Map(there.map((step, index) => [step, znodes[index] ?? null]));
   };
@@ -112,7 +120,8 @@ async function readAll(
   const readFirst = () => read(subtrees[0] as Subtree, 0);
   const first = beforeFirst ? Promise.all(others).then(beforeFirst).then(readFirst) : readFirst();
   const sides = await Promise.all([first, ...others]);
-  for (const step of steps) step.found = sides.map((side) => side.get(step) ?? null);
+  for (const step of steps.slice(0, readCount))
+    step.found = sides.map((side) => side.get(step) ?? null);
   return bytes;
 }
 

@@ -33,8 +33,11 @@ export interface TreeSource {
   readonly hasSystemZnode: boolean;
   /** The approximate size of a read of the path, if it is known in advance. */
   bytesOf?(path: string): number;
-  /** Returns null for znodes that do not exist. */
-  read(paths: readonly string[]): Promise<readonly (Znode | null)[]>;
+  /**
+   * Returns null for znodes that do not exist. It may leave out the last paths, but not the first,
+   * to list at most `nameCountMax` children.
+   */
+  read(paths: readonly string[], nameCountMax?: number): Promise<readonly (Znode | null)[]>;
   close(): Promise<void>;
 }
 

@@ -37,9 +37,9 @@ export class VisitorTree implements TreeSource {
     this.#live = new LiveTree(access.client, true, 1);
   }
 
-  async read(paths: readonly string[]): Promise<readonly (Znode | null)[]> {
+  async read(paths: readonly string[], nameCountMax?: number): Promise<readonly (Znode | null)[]> {
     await Promise.all(paths.map((path) => this.#admit(path)));
-    const znodes = await this.#live.read(paths);
+    const znodes = await this.#live.read(paths, nameCountMax);
     for (const [index, znode] of znodes.entries()) {
       // The znode may have been created, or its ACL changed, since the first check.
       if (znode !== null) this.#check(paths[index] ?? '', znode.acl);
