@@ -16,6 +16,7 @@ const CONTROL = /(?![\t\n])[\p{Cc}\p{Zl}\p{Zp}]/u;
 const SESSION = '0x[0-9a-f]+';
 const CONNECTION = String.raw` /[\d.]+:\d+\[\d\]\([\w=,.-]+\)`;
 const SUMMARY = String.raw`[A-Z][\w /]+: [^\t]+|READ-ONLY .*`;
+const HIDDEN = 'Paths that an ACL protects are left out, .+';
 const NUMBER = String.raw`-?\d+(?:\.\d+)?(?:e[+-]\d+)?`;
 
 /** The line format of each read-only four-letter word. */
@@ -24,7 +25,7 @@ export const WORD_LINES: ReadonlyMap<string, RegExp> = new Map(
     conf: String.raw`[\w.]+=[^\t]*|membership: `,
     cons: `${CONNECTION}|`,
     dirs: String.raw`\w+_size: \d+`,
-    dump: String.raw`[^\t]+:|\t[^\t]+|${SESSION}\t\d+ms`,
+    dump: String.raw`[^\t]+:|\t[^\t]+|${SESSION}\t\d+ms|${HIDDEN}`,
     envi: String.raw`Environment:|[\w.]+=[^\t]*`,
     gtmk: NUMBER,
     hash: `[0-9a-f]+: ${NUMBER}|`,
@@ -33,7 +34,7 @@ export const WORD_LINES: ReadonlyMap<string, RegExp> = new Map(
     ruok: 'imok',
     srvr: SUMMARY,
     stat: `${SUMMARY}|Clients:|${CONNECTION}|`,
-    wchc: String.raw`${SESSION}|\t[^\t]*|`,
+    wchc: String.raw`${SESSION}|\t[^\t]*|${HIDDEN}|`,
     wchp: String.raw`[^\t]*|\t${SESSION}`,
     wchs: String.raw`\d+ connections watching \d+ paths|Total watches:\d+`,
   }).map(([word, line]) => [word, new RegExp(`^(?:${line})$`)]),

@@ -8,8 +8,8 @@ import { exercisesFor } from './exercises-for.ts';
 import { runRecipes } from './recipe-drill.ts';
 
 const SEEDS = 5;
-/** Enough seeds to detect each faulty lock. */
-const SEEDS_TO_FIND = 20;
+/** About one seed in 16 detects the lock that is not notified. The search ends at the first. */
+const SEEDS_TO_FIND = 200;
 
 describe('recipes in simulated time', { concurrency: 1 }, () => {
   for (let seed = 1; seed <= SEEDS; seed++) {
